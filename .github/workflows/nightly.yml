@@ -219,6 +219,7 @@ jobs:
           - npm run order
           - npm run combinations
           - npm run verdicts
+          - env SEED=0..3000 cargo test --release --no-default-features --lib tests::failover
           - npm run soak -- --minutes 10
           - npm run leaks
           - npm run panics

@@ -56,6 +56,9 @@ pub struct Client {
     /// Without heartbeats: the time until which the probe before a command makes another one unnecessary.
     role_checked_until: AtomicU64,
     started: Instant,
+    /// The time of a simulation, which replaces the real one.
+    #[cfg(test)]
+    clock: Option<Millis>,
     /// With Sentinels: when the runtime last showed that the process is running.
     last_alive: AtomicU64,
     received: AtomicU64,
@@ -104,6 +107,8 @@ impl Client {
             has_heartbeat: config.timings.heartbeat.is_some(),
             role_checked_until: AtomicU64::new(0),
             started: Instant::now(),
+            #[cfg(test)]
+            clock: None,
             last_alive: AtomicU64::new(u64::MAX),
             received: AtomicU64::new(0),
             pauses: ReadingPauses::default(),
@@ -128,7 +133,16 @@ impl Client {
 
     /// Returns the monotonic milliseconds since the client was created.
     pub fn now(&self) -> u64 {
+        #[cfg(test)]
+        if let Some(now) = self.clock {
+            return now;
+        }
         millis(self.started.elapsed())
+    }
+
+    #[cfg(test)]
+    pub fn set_clock(&mut self, now: Millis) {
+        self.clock = Some(now);
     }
 
     #[cfg(test)]

@@ -1,10 +1,45 @@
-//! The application that writes, and the checks of the result.
+//! The application that writes, and the checks of the data.
 
-use super::*;
+use super::{FOREIGN, World};
+use crate::client::Entry;
+use crate::connection::Role;
+use crate::dispatcher::Flags;
+use crate::fuzzing::Walk;
+use crate::resp::{Tape, token};
+use crate::time::Millis;
+use std::collections::BTreeMap;
+
+/// A write consists of its number and a line ending.
+pub const WRITE_BYTES: usize = 8;
+/// Added to the number of a write, this is the number of the second application's write to the same key.
+const OVERWRITE: u32 = 1_000_000;
+
+#[derive(Debug, Clone, Copy)]
+pub struct Write {
+    pub submitted: Millis,
+    pub was_sent: bool,
+    /// `None` until its promise is settled.
+    pub is_acknowledged: Option<bool>,
+}
 
 impl World<'_> {
-    pub(super) fn settle(&mut self, tape: &Tape) {
-        let mut walk = Walk::of(tape);
+    pub(super) fn write(&mut self) {
+        let id = u32::try_from(self.writes.len()).unwrap();
+        self.writes.push(Write { submitted: self.now, was_sent: false, is_acknowledged: None });
+        let batch = format!("{id:06}\r\n").into_bytes();
+        let entry = Entry {
+            id,
+            length: WRITE_BYTES,
+            flags: Flags::WRITE | Flags::REPLAYABLE,
+            replies: 1,
+            timeout: u32::try_from(self.setup.deadlines.refused).unwrap(),
+        };
+        self.client.submit(&batch.into(), std::iter::once(entry));
+    }
+
+    pub(super) fn collect_replies(&mut self) {
+        let (tape, _) = self.client.outbox.drain(Tape::default());
+        let mut walk = Walk::of(&tape);
         while let Some(id) = walk.next_id() {
             let mut reply = Tape::default();
             walk.value(&mut reply);
@@ -19,47 +54,33 @@ impl World<'_> {
                 !is_success || reply.words[0] >> token::KIND_BITS == id,
                 "{id} has the reply of another"
             );
-            assert_eq!(
-                self.promises[id as usize].replace(is_success),
-                None,
-                "{id} is settled twice"
-            );
-
-            if is_success {
-                self.overwrite(id);
-            }
+            let before = self.writes[id as usize].is_acknowledged.replace(is_success);
+            assert_eq!(before, None, "{id} is settled twice");
+            self.settled.push(id);
         }
     }
 
     /// The second application learns of a write, and writes the same key.
-    pub(super) fn overwrite(&mut self, id: u32) {
-        let master = self.reported[1].0;
-        let is_executed = |node: &Node| node.executed.iter().any(|(executed, _)| *executed == id);
-        if master == OLD && is_executed(&self.nodes[NEW]) && self.now >= self.promotion {
-            self.provisional.insert(id);
-        }
-        if self.role(master) == Role::Master && !self.nodes[master].dead {
+    pub(super) fn overwrite(&mut self, id: u32, master: usize) {
+        let is_acknowledged = self.writes[id as usize].is_acknowledged == Some(true);
+        if is_acknowledged && self.role(master) == Role::Master && self.nodes[master].is_up() {
             self.nodes[master].executed.push((OVERWRITE + id, self.now));
         }
     }
 
-    pub(super) fn write(&mut self) {
-        let id = u32::try_from(self.promises.len()).unwrap();
-        self.promises.push(None);
-        let batch = format!("{id:06}\r\n").into_bytes();
-        let entry = Entry {
-            id,
-            length: WRITE_BYTES,
-            flags: Flags::WRITE | Flags::REPLAYABLE,
-            replies: 1,
-            timeout: u32::MAX,
-        };
-        self.client.submit(&batch.into(), std::iter::once(entry));
+    /// When this node has executed the write.
+    pub(super) fn execution_on(&self, index: usize, id: u32) -> Option<Millis> {
+        let submitted = self.writes[id as usize].submitted;
+        let mut recent = self.nodes[index].executed.iter().rev().take_while(|it| it.1 >= submitted);
+        recent.find(|(executed, _)| *executed == id).map(|(_, at)| *at)
     }
 
-    /// Compares the data of the final master with the acknowledged writes.
-    pub(super) fn check(&self) -> Result<(), String> {
-        let master = self.reported[1].0;
+    /// Compares the data of the final master with the acknowledged writes. Returns how many of them are lost.
+    pub(super) fn check_data(
+        &self,
+        master: usize,
+        may_lose: impl Fn(u32) -> bool,
+    ) -> Result<u64, String> {
         let used = self.peer.as_ref().map(|peer| peer.index);
         if used != Some(master) {
             return Err(format!("uses {used:?}, the master is {master}"));
@@ -73,35 +94,30 @@ impl World<'_> {
         }
 
         let mut lost = 0;
-        for (id, promise) in (0..).zip(&self.promises) {
-            match (promise, order.get(&id)) {
+        for (id, write) in (0..).zip(&self.writes) {
+            match (write.is_acknowledged, order.get(&id)) {
                 (None, _) => return Err(format!("{id} is never settled")),
-                (Some(true), None) if !self.may_lose(id) => return Err(format!("{id} is lost")),
-                (Some(true), None) => lost += 1,
+                (Some(true), None) if !may_lose(id) => return Err(format!("{id} is lost")),
+                // The offsets of another deployment say nothing about this one.
+                (Some(true), None) => lost += u64::from(self.execution_on(FOREIGN, id).is_none()),
                 (Some(true), Some(index)) => {
                     let overwrite = order.get(&(OVERWRITE + id));
                     if overwrite.is_some_and(|it| it < index) && !self.provisional.contains(&id) {
                         return Err(format!("{id} ran after the write that overwrote it"));
                     }
                 }
-                _ => {}
+                (Some(false), _) => {}
             }
         }
 
+        Ok(lost)
+    }
+
+    pub(super) fn check_count(&self, lost: u64) -> Result<(), String> {
         let counted = self.client.load().counters.replays.lost;
         if counted < lost {
             return Err(format!("{lost} writes are lost, but {counted} are counted"));
         }
         Ok(())
-    }
-
-    /// Whether the guarantee allows that this acknowledged write is lost.
-    pub(super) fn may_lose(&self, id: u32) -> bool {
-        let on_old_master = self.nodes[OLD].executed.iter().find(|(executed, _)| *executed == id);
-        // The client returns to the old master if the failover stalls, or if the promotion is not confirmed in time.
-        let gives_up = (START + self.machine.policy.hold).min(self.promotion + CONFIRMATION);
-        let is_outside_failover =
-            on_old_master.is_some_and(|(_, at)| !(SELECTION_KNOWN..gives_up).contains(at));
-        is_outside_failover || self.second.is_some()
     }
 }

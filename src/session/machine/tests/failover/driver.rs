@@ -1,36 +1,76 @@
 //! Runs the client as the session's driver does, with a simulated clock.
 
-use super::*;
+use super::{Process, ServerSide, World};
+use crate::client::{Generation, Input};
+use crate::connection::{Connection, Replication, Role, Stream};
+use crate::dispatcher::{Directive, Gate, Outage, Refusal, Retired};
+use crate::error::Error;
+use crate::resp::Reply;
+use crate::sentinel::PeerReport;
+use crate::session::actions::{Action, Purpose};
+use crate::tests::support::{apply, node, refused, reports, tick};
+use crate::time::Millis;
+use std::os::unix::net::UnixStream;
+use std::sync::Arc;
+
+const CONNECT_TIMEOUT_MS: Millis = 10_000;
+/// While commands are pending, the driver ticks this often.
+const TICK_INTERVAL_MS: Millis = 100;
+/// The driver waits this long for the last replies of a node that does not answer.
+const EXECUTION_CHECK_MS: Millis = 150;
+
+#[derive(Clone, Copy)]
+pub struct Dial {
+    pub index: usize,
+    purpose: Purpose,
+    pub ready_at: Millis,
+}
+
+/// A connection that is ready while the previous one is checked.
+pub struct Next {
+    generation: Generation,
+    pub index: usize,
+    replication: Replication,
+    reason: String,
+    since: Millis,
+    /// The node has closed it already.
+    pub is_lost: bool,
+}
 
 impl World<'_> {
     #[expect(clippy::print_stdout, reason = "asked for with TRACE")]
     pub(super) fn trace(&self, what: std::fmt::Arguments) {
-        if std::env::var_os("TRACE").is_some() {
+        if self.is_traced {
             println!("{} {what}", self.now);
         }
     }
 
     pub(super) fn send_input(&mut self, input: Input) {
-        if !matches!(input, Input::Tick { .. }) {
-            self.trace(format_args!("< {input:?}"));
+        match &input {
+            Input::Tick { .. } => {}
+            Input::SentinelUpdate(it) => self.trace(format_args!("< {} {:?}", it.by, it.report)),
+            other => self.trace(format_args!("< {other:?}")),
         }
+        if matches!(input, Input::Refused(_, Refusal::NoReplicas)) {
+            self.report_to_view(PeerReport::Unserved);
+        }
+
         let Some(input) = apply(&mut self.view, self.now, input) else { return };
-        if self.now < self.begins {
-            return;
-        }
-        for action in self.machine.handle(self.now, input) {
-            self.execute(action);
+        if self.has_begun {
+            for action in self.machine.handle(self.now, input) {
+                self.execute(action);
+            }
         }
     }
 
-    /// Executes an action.
-    pub(super) fn execute(&mut self, action: Action) {
+    fn execute(&mut self, action: Action) {
         self.trace(format_args!("  > {action:?}"));
         match action {
-            Action::AskSentinels => (0..3).for_each(|id| self.answer(id)),
+            Action::AskSentinels => self.poll_sentinels(),
             Action::Dial { generation, node: at, purpose } => {
-                let ready = self.now + 4 * self.latency + 1 + self.rng.below(5);
-                self.dials.insert(generation, (usize::from(at.port - 7000), purpose, ready));
+                let ready_at = self.now + 4 * self.setup.latency + 1 + self.rng.below(5);
+                let index = usize::from(at.port - 7000);
+                self.dials.insert(generation, Dial { index, purpose, ready_at });
             }
             Action::CancelDial(generation) => drop(self.dials.remove(&generation)),
             Action::Attach { generation, reason, .. } => self.replace(generation, reason),
@@ -39,25 +79,53 @@ impl World<'_> {
                 let replaced = self.next.take_if(|next| next.generation == generation).is_some();
                 let used =
                     self.client.dispatcher().connection().map(|connection| connection.generation);
+                self.transmit();
                 self.peer = None;
                 self.client.detach(used.filter(|_| replaced).unwrap_or(generation), &reason);
             }
-            Action::FailoverStatus(status) => {
-                self.client.direct(Directive::Failover(status));
-            }
+            Action::FailoverStatus(status) => self.client.direct(Directive::Failover(status)),
             Action::Abandon(_) => self.client.direct(Directive::Abandon),
             Action::Gate(gate) => self.client.direct(Directive::Gate(gate)),
+            Action::Outage(outage) => {
+                self.report_to_view(PeerReport::Unserved);
+                self.outage = outage;
+                self.client.direct(Directive::Outage(outage));
+            }
             Action::Heartbeat => self.client.send_heartbeat(),
             _ => {}
         }
     }
 
+    pub(super) fn tick_if_due(&mut self) {
+        if self.now >= self.next_tick {
+            self.next_tick = Millis::MAX;
+            self.client.tick(self.now);
+            if !self.awaits_master() {
+                self.outage = Outage::default();
+            }
+            self.send_input(tick(self.client.silent_for()));
+        }
+    }
+
+    pub(super) fn awaits_master(&self) -> bool {
+        self.peer.is_none() || matches!(self.machine.gate, Gate::Replaced | Gate::Closed)
+    }
+
+    pub(super) fn plan_tick(&mut self) {
+        let mut delay = self.machine.next_tick(self.now).max(self.setup.min_tick);
+        if !self.client.dispatcher().queue().is_empty() {
+            delay = delay.min(TICK_INTERVAL_MS);
+        }
+        self.next_tick = self.next_tick.min(self.now.saturating_add(delay));
+    }
+
     /// Waits for the outstanding replies, which a running node sends soon.
-    pub(super) fn replace(&mut self, generation: Generation, reason: String) {
-        let (index, ..) =
+    fn replace(&mut self, generation: Generation, reason: String) {
+        let Dial { index, .. } =
             self.dials.remove(&generation).expect("only what was dialled is attached");
         let replication = Replication::parse(&Reply::Text(self.info(index)));
-        self.next = Some(Next { generation, index, replication, reason, is_lost: false });
+        let since = self.now;
+        self.next = Some(Next { generation, index, replication, reason, since, is_lost: false });
         if self.client.connection_to_check().is_some() {
             self.client.direct(Directive::Retire(Retired::Replaced));
         }
@@ -65,7 +133,11 @@ impl World<'_> {
     }
 
     pub(super) fn attach_if_checked(&mut self) {
-        let waits = self.peer.is_some() && self.client.connection_to_check().is_some();
+        let Some(next) = &self.next else { return };
+        let is_overdue = self.now >= next.since + EXECUTION_CHECK_MS;
+        let may_reply = |peer: &ServerSide| self.nodes[peer.index].answers() || !is_overdue;
+        let waits = self.peer.as_ref().is_some_and(may_reply)
+            && self.client.connection_to_check().is_some();
         let Some(next) = self.next.take_if(|_| !waits) else { return };
 
         let (socket, other) = UnixStream::pair().unwrap();
@@ -75,48 +147,67 @@ impl World<'_> {
         let stream = tokio::net::UnixStream::from_std(other).and_then(Stream::unix).unwrap();
         let connection = Arc::new(Connection::new(next.generation, node(next.index), 0, stream));
         self.runtime.block_on(connection.stream().writable()).unwrap();
-        self.client.attach(&connection, &next.replication, &next.reason);
 
-        let index = next.index;
-        let unread = Vec::new();
-        let pending_replies = Vec::new();
-        let peer = ServerSide {
-            connection,
-            index,
-            socket,
-            in_transit: Vec::new(),
-            unread,
-            pending_replies,
-        };
+        // The previous node may still execute what it was sent. No reply of it is read.
+        self.serve();
+        self.client.attach(&connection, &next.replication, &next.reason);
+        let is_refusing = next.replication.refuses_writes;
+        self.peer = Some(ServerSide::new(connection, next.index, socket, is_refusing));
 
         if next.is_lost {
-            return self.send_input(Input::ConnectionClosed(next.generation, "reset".into()));
+            self.send_input(Input::ConnectionClosed(next.generation, "reset".into()));
         }
-        if let Some(mut before) = self.peer.replace(peer) {
-            // No non-idempotent command is in flight any more.
-            self.serve(&mut before);
-        }
-    }
-
-    pub(super) fn receive(&mut self, peer: &ServerSide) {
-        let received = self.client.receive_from(&peer.connection);
-        assert!(!matches!(received, Received::End(_)), "{received:?}");
     }
 
     pub(super) fn end_dials(&mut self) {
-        for (generation, (index, purpose, at)) in self.dials.clone() {
-            let role = self.role(index);
-            let waits = purpose == Purpose::Promote && role != Role::Master;
-            let is_due = at <= self.now && !self.is_disturbed_by(Disturbance::DialsHang);
-            if !is_due || !self.dials.contains_key(&generation) {
-                continue;
-            }
-            if self.nodes[index].dead {
-                self.dials.remove(&generation);
-                self.send_input(Input::DialFailed(generation, refused()));
-            } else if !waits {
-                self.send_input(Input::DialReady(generation, role));
+        for (generation, dial) in self.dials.clone() {
+            if dial.ready_at <= self.now
+                && self.dials.contains_key(&generation)
+                && let Some(outcome) = self.outcome_of(dial)
+            {
+                self.end_dial(generation, outcome);
             }
         }
+    }
+
+    /// Returns `None` while the attempt continues.
+    fn outcome_of(&self, dial: Dial) -> Option<Result<Role, Error>> {
+        let node = &self.nodes[dial.index];
+        if self.dials_hang || node.is_cut_off || node.process == Process::Hung {
+            let is_late = self.now >= dial.ready_at + CONNECT_TIMEOUT_MS;
+            return is_late.then(|| Err(Error::timed_out("connecting")));
+        }
+        if node.process == Process::Crashed {
+            return Some(Err(refused()));
+        }
+
+        let role = self.role(dial.index);
+        match dial.purpose {
+            // The silent connection gets its replies when the node answers again.
+            Purpose::CheckLiveness => None,
+            Purpose::Promote if role != Role::Master => None,
+            Purpose::Promote | Purpose::Serve | Purpose::Fallback => Some(Ok(role)),
+        }
+    }
+
+    pub(super) fn end_dial(&mut self, generation: Generation, outcome: Result<Role, Error>) {
+        self.report_to_view(PeerReport::Reached(outcome.is_ok()));
+        match outcome {
+            Ok(role) => self.send_input(Input::DialReady(generation, role)),
+            Err(error) => {
+                self.dials.remove(&generation);
+                self.send_input(Input::DialFailed(generation, error));
+            }
+        }
+    }
+
+    fn report_to_view(&mut self, report: PeerReport) {
+        if self.setup.has_sentinels {
+            self.schedule_at(self.now, reports(0, report));
+        }
+    }
+
+    pub(super) fn schedule_at(&mut self, at: Millis, input: Input) {
+        self.scheduled.push((at.max(self.now + 1), input));
     }
 }

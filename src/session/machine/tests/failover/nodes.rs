@@ -1,7 +1,89 @@
-//! The simulated Redis servers.
+//! The simulated Redis servers, and the network between them and the client.
 
-use super::*;
+use super::application::WRITE_BYTES;
+use super::{FOREIGN, Process, World};
+use crate::client::{Input, Received};
+use crate::connection::{Connection, Probe, Role};
+use crate::error::Error;
+use crate::time::Millis;
+use std::collections::VecDeque;
+use std::io::{Read, Write};
+use std::os::unix::net::UnixStream;
+use std::sync::Arc;
 
+/// After this long, TCP has transmitted data six times without an acknowledgement, and the client ends the connection.
+const UNACKNOWLEDGED_MS: Millis = 13_000;
+/// This much fits into a socket on every system.
+const SOCKET_BUFFER_BYTES: usize = 4096;
+
+#[derive(Default)]
+pub struct Node {
+    pub executed: Vec<(u32, Millis)>,
+    /// The replication id, the id of the previous master, and the first offset of that master which the node lacks.
+    history: (usize, usize, usize),
+    /// The master, if the node is a replica.
+    pub follows: Option<usize>,
+    /// During a full sync, the previous master and the start of the sync.
+    pub loads: Option<(usize, Millis)>,
+    /// From this time on, the node receives its master's writes. Before, it only has the data as of `copied`.
+    streams_from: Millis,
+    pub copied: Millis,
+    pub process: Process,
+    /// The packets between the client and the node are dropped.
+    pub is_cut_off: bool,
+    /// So are those between the node and the other servers.
+    pub is_isolated: bool,
+}
+
+impl Node {
+    pub fn new(index: usize) -> Self {
+        let follows = (1..FOREIGN).contains(&index).then_some(0);
+        Self { follows, history: (index, 0, 0), ..Self::default() }
+    }
+
+    /// True if the node replies to the client, at least soon.
+    pub fn answers(&self) -> bool {
+        matches!(self.process, Process::Running | Process::Busy) && !self.is_cut_off
+    }
+
+    /// True if the other servers reach the node.
+    pub fn is_up(&self) -> bool {
+        matches!(self.process, Process::Running | Process::Busy) && !self.is_isolated
+    }
+}
+
+/// The node's end of the client's connection.
+pub struct ServerSide {
+    connection: Arc<Connection>,
+    pub index: usize,
+    socket: UnixStream,
+    bytes_read: u64,
+    /// Each command, or reply, with the time at which it arrives.
+    commands: VecDeque<(Millis, Option<u32>)>,
+    replies: VecDeque<(Millis, String)>,
+    /// The node has refused the last write, or its handshake has shown that it would.
+    pub is_refusing: bool,
+}
+
+impl ServerSide {
+    pub fn new(
+        connection: Arc<Connection>,
+        index: usize,
+        socket: UnixStream,
+        is_refusing: bool,
+    ) -> Self {
+        let (commands, replies) = (VecDeque::new(), VecDeque::new());
+        Self { connection, index, socket, bytes_read: 0, commands, replies, is_refusing }
+    }
+
+    /// When the next command and the next reply arrive.
+    pub fn arrivals(&self) -> impl Iterator<Item = Millis> {
+        let command = self.commands.front().map(|(at, _)| *at);
+        command.into_iter().chain(self.replies.front().map(|(at, _)| *at))
+    }
+}
+
+/// Replication.
 impl World<'_> {
     /// A replica becomes a master, with what its master had sent it.
     pub(super) fn promote(&mut self, index: usize, lag: Millis) {
@@ -30,7 +112,7 @@ impl World<'_> {
         let node = &mut self.nodes[index];
         node.follows = Some(master);
         node.loads = before.map(|before| (before, self.now));
-        node.copied = self.now + copies;
+        node.copied = self.now + self.setup.sync_delay + copies;
         node.streams_from = node.copied + loads;
     }
 
@@ -38,23 +120,12 @@ impl World<'_> {
         if self.nodes[index].follows.is_some() { Role::Replica } else { Role::Master }
     }
 
-    pub(super) fn close(&mut self, index: usize) {
-        if let Some(mut peer) = self.peer.take_if(|peer| peer.index == index) {
-            if self.rng.below(2) == 0 {
-                // Otherwise the node closes the connection without reading what was sent.
-                self.serve(&mut peer);
-            }
-            self.receive(&peer);
-            let generation = peer.connection.generation;
-            self.send_input(Input::ConnectionClosed(generation, "reset".into()));
-        }
-        if let Some(next) = self.next.as_mut().filter(|next| next.index == index) {
-            next.is_lost = true;
-        }
-        for (generation, _) in self.dials.clone().into_iter().filter(|(_, dial)| dial.0 == index) {
-            self.dials.remove(&generation);
-            self.send_input(Input::DialFailed(generation, Error::timed_out("dial")));
-        }
+    /// The replicas that are in sync with this master, and can be reached.
+    pub(super) fn replicas_of(&self, master: usize) -> impl Iterator<Item = usize> {
+        (0..FOREIGN).filter(move |&index| {
+            let node = &self.nodes[index];
+            node.follows == Some(master) && node.is_up() && self.now >= node.streams_from
+        })
     }
 
     /// The node's reply to any probe.
@@ -63,64 +134,131 @@ impl World<'_> {
         else {
             return "role:slave".into();
         };
-        let is_online = |it: &&Node| it.follows == Some(index) && self.now >= it.streams_from;
-        let acknowledged = executed.partition_point(|(_, at)| at + self.lag + 3 < self.now);
-        let replicas = format!("state=online,offset={acknowledged}\n")
-            .repeat(self.nodes.iter().filter(is_online).count());
+        let replicas = "slave:ip=a,state=online\n".repeat(self.replicas_of(index).count());
+        let good = if self.refusal(index).is_some() { "min_slaves_good_slaves:0\n" } else { "" };
         format!(
-            "role:master\n{replicas}master_replid:{id}\nmaster_replid2:{before}\nsecond_repl_offset:{next}\nmaster_repl_offset:{}",
+            "role:master\n{good}{replicas}master_replid:{id}\nmaster_replid2:{before}\nsecond_repl_offset:{next}\nmaster_repl_offset:{}",
             executed.len()
         )
     }
 
     pub(super) fn refusal(&self, index: usize) -> Option<&'static str> {
-        let is_followed = self.nodes.iter().any(|other| other.follows == Some(index));
+        let needs_replica = self.setup.needs_replica && index != FOREIGN;
         match self.role(index) {
-            Role::Master if self.needs_replica && !is_followed => {
+            Role::Master if needs_replica && self.replicas_of(index).next().is_none() => {
                 Some("-NOREPLICAS Not enough good replicas to write.\r\n")
             }
             Role::Master => None,
             _ => Some("-READONLY You can't write against a read only replica.\r\n"),
         }
     }
+}
 
-    /// The node reads and executes commands, and replies a little later.
-    pub(super) fn serve(&mut self, peer: &mut ServerSide) {
-        let mut chunk = [0; 4096];
-        while let Ok(read @ 1..) = peer.socket.read(&mut chunk) {
-            peer.in_transit.push((self.now + self.latency, chunk[..read].to_vec()));
-        }
-        if peer.index != OLD || !self.is_disturbed_by(Disturbance::BusyMaster) {
-            let arrived = peer.in_transit.partition_point(|(at, _)| *at <= self.now);
-            peer.unread.extend(peer.in_transit.drain(..arrived).flat_map(|it| it.1));
+/// The connection.
+impl World<'_> {
+    /// The node closes its connections. Behind a partition, the client learns nothing of that.
+    pub(super) fn close(&mut self, index: usize) {
+        let is_cut_off = self.nodes[index].is_cut_off;
+        if let Some(next) = self.next.as_mut().filter(|next| next.index == index) {
+            next.is_lost = true;
         }
 
-        let last = peer.pending_replies.last().map_or(0, |(at, _)| *at);
-        let at = last.max(self.now + self.latency + self.rng.below(3));
-        while !peer.unread.is_empty() {
+        if self.peer.as_ref().is_some_and(|peer| peer.index == index) {
+            // Otherwise the node closes the connection without reading what was sent.
+            if self.rng.below(2) == 0 {
+                self.exchange_data();
+            }
+            self.end_connection();
+        }
+
+        for (generation, dial) in self.dials.clone() {
+            if dial.index == index && !is_cut_off && self.dials.contains_key(&generation) {
+                let reset = Error::io("handshake", &std::io::ErrorKind::ConnectionReset.into());
+                self.end_dial(generation, Err(reset));
+            }
+        }
+    }
+
+    fn end_connection(&mut self) {
+        self.transmit();
+        if let Some(peer) = self.peer.take() {
+            self.send_input(Input::ConnectionClosed(peer.connection.generation, "reset".into()));
+        }
+    }
+
+    /// Puts what the client has written on its way to the node.
+    pub(super) fn transmit(&mut self) {
+        let Some(peer) = &mut self.peer else { return };
+        let written = peer.connection.stream().written();
+        let mut bytes = vec![0; usize::try_from(written - peer.bytes_read).unwrap()];
+        peer.socket.read_exact(&mut bytes).unwrap();
+        peer.bytes_read = written;
+
+        let mut rest = &bytes[..];
+        while !rest.is_empty() {
             let probes = [Probe::Role, Probe::Info].map(Probe::bytes);
-            let probe = probes.iter().find(|probe| peer.unread.starts_with(probe));
-            let command: Vec<u8> =
-                peer.unread.drain(..probe.map_or(WRITE_BYTES, |it| it.len())).collect();
-            if probe.is_some() {
-                let info = self.info(peer.index);
-                peer.pending_replies.push((at, format!("${}\r\n{info}\r\n", info.len())));
-                continue;
-            }
+            let probe = probes.into_iter().find(|probe| rest.starts_with(probe));
+            let command;
+            (command, rest) = rest.split_at(probe.map_or(WRITE_BYTES, <[u8]>::len));
 
-            let id: u32 = std::str::from_utf8(&command).unwrap().trim_end().parse().unwrap();
-            let refusal = self.refusal(peer.index);
-            let node = &mut self.nodes[peer.index];
-            if refusal.is_none() && !node.dead {
-                node.executed.push((id, self.now));
+            let parse = || str::from_utf8(command).unwrap().trim_end().parse::<u32>().unwrap();
+            let id = probe.is_none().then(parse);
+            if let Some(id) = id {
+                self.writes[id as usize].was_sent = true;
             }
-            let reply = refusal.map_or_else(|| format!(":{id}\r\n"), Into::into);
-            peer.pending_replies.push((at, reply));
+            peer.commands.push_back((self.now + self.setup.latency, id));
+        }
+    }
+
+    /// The node executes the commands that have arrived, and replies a little later.
+    pub(super) fn serve(&mut self) {
+        self.transmit();
+        let Some(mut peer) = self.peer.take() else { return };
+        let (index, now) = (peer.index, self.now);
+        let is_reading =
+            self.nodes[index].process == Process::Running && self.nodes[index].answers();
+
+        while is_reading && peer.commands.front().is_some_and(|(at, _)| *at <= now) {
+            let reply = match (peer.commands.pop_front().unwrap().1, self.refusal(index)) {
+                (None, _) => {
+                    let info = self.info(index);
+                    format!("${}\r\n{info}\r\n", info.len())
+                }
+                (Some(_), Some(refusal)) => {
+                    peer.is_refusing = true;
+                    refusal.into()
+                }
+                (Some(id), None) => {
+                    peer.is_refusing = false;
+                    self.nodes[index].executed.push((id, now));
+                    format!(":{id}\r\n")
+                }
+            };
+            let last = peer.replies.back().map_or(0, |(at, _)| *at);
+            let at = last.max(now + self.setup.latency + now % 3);
+            peer.replies.push_back((at, reply));
+        }
+        self.peer = Some(peer);
+    }
+
+    /// The node serves the client, which reads the replies that have arrived.
+    pub(super) fn exchange_data(&mut self) {
+        self.serve();
+        let Some(peer) = &mut self.peer else { return };
+
+        if self.nodes[peer.index].is_cut_off {
+            if peer.commands.front().is_some_and(|(at, _)| self.now >= at + UNACKNOWLEDGED_MS) {
+                self.end_connection();
+            }
+            return;
         }
 
-        let due = peer.pending_replies.partition_point(|(at, _)| *at <= self.now);
-        let replies: String = peer.pending_replies.drain(..due).map(|(_, reply)| reply).collect();
-        // The client may have gone.
-        let _ = peer.socket.write_all(replies.as_bytes());
+        let due = peer.replies.partition_point(|(at, _)| *at <= self.now);
+        let replies: String = peer.replies.drain(..due).map(|(_, reply)| reply).collect();
+        for part in replies.as_bytes().chunks(SOCKET_BUFFER_BYTES) {
+            peer.socket.write_all(part).unwrap();
+            let received = self.client.receive_from(&peer.connection);
+            assert!(!matches!(received, Received::End(_)), "{received:?}");
+        }
     }
 }

@@ -1,134 +1,117 @@
-//! The simulated Sentinels, and the failovers that they run.
+//! What the client sees of the simulated Sentinels. The schedules decide what they report.
 
-use super::*;
+use super::{FOREIGN, Process, World};
+use crate::error::Error;
+use crate::sentinel::{Answer, Leading, Listed, PeerReport, SentinelEvent};
+use crate::tests::support::{known_as, node, refused, reporting, reports, sentinel};
+use crate::time::Millis;
+
+/// The client passes over a silent Sentinel after this time.
+const REPLY_TIMEOUT_MS: Millis = 400;
+const POLLS_PER_LISTING: u64 = 10;
+
+#[derive(Debug, Default)]
+pub struct Sentinel {
+    pub process: Process,
+    /// The packets between the client and the Sentinel are dropped.
+    pub is_cut_off: bool,
+    pub run_id: usize,
+    pub master: usize,
+    pub epoch: u64,
+    /// The nodes that it knows, including the master.
+    pub known: Vec<usize>,
+    /// The address and the run id of each Sentinel that it lists.
+    pub peers: Vec<(usize, usize)>,
+    pub is_leading: bool,
+    /// The last step that it has published as a leader, until it sees the promotion.
+    pub step: Option<SentinelEvent>,
+    /// The number of polls on the client's connection, if there is one.
+    pub polls: Option<u64>,
+    pub connected_at: Millis,
+    /// When its last reply arrives.
+    answered: Millis,
+}
+
+impl Sentinel {
+    pub fn new(id: usize) -> Self {
+        let peers = (0..3).filter(|&other| other != id).map(|other| (other, other)).collect();
+        Self { run_id: id, epoch: 1, known: (0..FOREIGN).collect(), peers, ..Self::default() }
+    }
+
+    pub fn answers(&self) -> bool {
+        self.process == Process::Running && !self.is_cut_off
+    }
+
+    pub fn is_foreign(&self) -> bool {
+        self.master == FOREIGN
+    }
+}
 
 impl World<'_> {
-    pub(super) fn is_dead(&self, id: usize) -> bool {
-        id == LEADER && matches!(self.outcome, Outcome::LeaderDies(at) if self.now >= at)
-    }
-
-    /// Publishes an event within `most` ms, sometimes twice.
-    pub(super) fn publish(&mut self, id: usize, max: Millis, event: SentinelEvent) {
-        if self.is_dead(id) || self.now < self.listens {
+    /// Publishes an event within `max` ms, sometimes twice.
+    pub(super) fn publish(&mut self, id: usize, max: Millis, event: &SentinelEvent) {
+        let sentinel = &self.sentinels[id];
+        if !sentinel.answers() || sentinel.polls.is_none() {
             return;
         }
-        if self.rng.below(4) == 0 {
-            self.schedule(max + 300, reports(id, event.clone()));
+        let is_repeated = self.rng.below(4) == 0;
+        for max in [max].into_iter().chain(is_repeated.then_some(max + 300)) {
+            let at = self.now + self.setup.latency + 1 + self.rng.below(max);
+            self.schedule_at(at, reports(id, event.clone()));
         }
-        self.schedule(max, reports(id, event));
     }
 
-    pub(super) fn answer(&mut self, id: usize) {
-        if self.is_dead(id) {
-            return self.schedule(3, reports(id, refused()));
-        }
+    pub(super) fn poll_sentinels(&mut self) {
+        for id in (0..3).filter(|_| self.setup.has_sentinels).collect::<Vec<_>>() {
+            let sentinel = &self.sentinels[id];
+            if sentinel.answers() {
+                let delay = self.setup.latency + self.rng.below(20);
+                self.reports_of(id).into_iter().for_each(|report| self.reply(id, delay, report));
+                continue;
+            }
 
-        let until = match self.outcome {
-            Outcome::Confirmed(at) => at + 1_000,
-            _ => START + 10_000,
+            if sentinel.process == Process::Crashed && !sentinel.is_cut_off {
+                self.reply(id, self.setup.latency, refused().into());
+            } else if sentinel.answered <= self.now {
+                self.reply(id, REPLY_TIMEOUT_MS, Error::timed_out("the answer").into());
+            }
+            self.sentinels[id].polls = None;
+        }
+    }
+
+    /// The replies of one Sentinel arrive in order.
+    fn reply(&mut self, id: usize, delay: Millis, report: PeerReport) {
+        let at = self.sentinels[id].answered.max(self.now + 1 + delay);
+        self.sentinels[id].answered = at;
+        self.schedule_at(at, reports(id, report));
+    }
+
+    /// The result of a poll, in the order in which the client reports it.
+    fn reports_of(&mut self, id: usize) -> Vec<PeerReport> {
+        let polls = self.sentinels[id].polls.unwrap_or(0);
+        self.sentinels[id].polls = Some(polls + 1);
+        if polls == 0 {
+            self.sentinels[id].connected_at = self.now;
+        }
+        let it = &self.sentinels[id];
+
+        let listed = |&(id, run_id): &(usize, usize)| Listed {
+            address: sentinel(id),
+            run_id: Some(run_id.to_string()),
+            is_down: false,
         };
-        let again = self.second.map_or(END..END, |(_, at)| at..at + 1_400);
-        let leads = (id == LEADER && (START..until).contains(&self.now))
-            || (id == SECOND && again.contains(&self.now));
-        let (master, epoch) = self.reported[id];
-        let answer = Answer {
-            leading: Some(if leads { Leading::Failover } else { Leading::Nothing }),
-            step: if leads { self.step(id) } else { None },
-            ..reporting(node(master), epoch)
+        let directory = || PeerReport::Directory(it.peers.iter().map(listed).collect());
+
+        let mut answer = Answer {
+            leading: Some(if it.is_leading { Leading::Failover } else { Leading::Nothing }),
+            step: it.step.clone().filter(|_| it.is_leading),
+            ..reporting(node(it.master), it.epoch)
         };
+        let is_replica = |&&index: &&usize| index != it.master && self.nodes[index].is_up();
+        answer.nodes.extend(it.known.iter().filter(is_replica).map(|&index| node(index)));
 
-        // The replies of one Sentinel arrive in order.
-        let at = self.answered[id].max(self.now + self.latency + 1 + self.rng.below(20));
-        self.answered[id] = at;
-        self.scheduled.push((at, reports(id, answer)));
-    }
-
-    /// Returns the last step that a leader has published, until it sees the promotion.
-    pub(super) fn step(&self, id: usize) -> Option<SentinelEvent> {
-        let (chosen, since) = if id == LEADER { (NEW, START) } else { self.second? };
-        let seen = self.reported[id].0 == chosen;
-        let choosing = (since..since + 100).contains(&self.now);
-        let selected = || SentinelEvent::Selected(node(chosen));
-        (!seen).then(|| if choosing { SentinelEvent::Selecting } else { selected() })
-    }
-
-    /// Runs the events of this millisecond.
-    pub(super) fn advance_deployment(&mut self) {
-        for node in &mut self.nodes {
-            node.loads.take_if(|_| self.now >= node.copied);
-        }
-
-        let chosen = || node(NEW);
-        match self.now {
-            // The events arrive before the promotion, because no client could react to later ones.
-            START => self.publish(LEADER, 150, SentinelEvent::Selecting),
-            at if at == START + 100 => self.publish(LEADER, 150, SentinelEvent::Selected(chosen())),
-            at if at == self.promotion => {
-                self.promote(NEW, self.lag);
-                self.publish(LEADER, 100, SentinelEvent::Promoting(chosen()));
-            }
-            CORRECTED if !matches!(self.outcome, Outcome::Confirmed(_)) => self.demote(NEW, OLD),
-            at if at == START + 10_000
-                && matches!(self.outcome, Outcome::Unseen | Outcome::NodeDies(_)) =>
-            {
-                self.publish(LEADER, 100, SentinelEvent::Aborted);
-            }
-            _ => {}
-        }
-
-        match self.outcome {
-            Outcome::Confirmed(at) if self.now == at => {
-                self.publish(LEADER, 100, SentinelEvent::Promoted(chosen()));
-                self.reported[LEADER] = (NEW, 2);
-            }
-            Outcome::Confirmed(at) if self.now == at + 50 => self.switch(OLD, NEW, 2),
-            Outcome::Confirmed(at) if self.now == at + 60 => self.demote(OTHER, NEW),
-            Outcome::Confirmed(at) if self.now == at + 1_000 => {
-                self.publish(LEADER, 1, SentinelEvent::Ended);
-            }
-            Outcome::Confirmed(at) if self.now == at + 5_000 && self.reported[1].0 == NEW => {
-                self.demote(OLD, NEW);
-            }
-            Outcome::NodeDies(at) if self.now == at => {
-                self.nodes[NEW].dead = true;
-                self.close(NEW);
-            }
-            _ => {}
-        }
-        self.fail_over_again();
-
-        if self.rng.below(3000) == 0 && self.now < END - 2_000 {
-            self.close(self.peer.as_ref().map_or(OLD, |peer| peer.index));
-        }
-
-        let died = matches!(self.outcome, Outcome::LeaderDies(at) if self.now == at);
-        if self.now >= self.listens && (self.now.is_multiple_of(1000) || died) {
-            (0..3).for_each(|id| self.answer(id));
-        }
-    }
-
-    /// Runs a second failover under another leader, which succeeds.
-    pub(super) fn fail_over_again(&mut self) {
-        let Some((chosen, at)) = self.second else { return };
-        match self.now.checked_sub(at) {
-            Some(0) if self.role(chosen) == Role::Master && chosen != OLD => self.second = None,
-            Some(0) => self.publish(SECOND, 100, SentinelEvent::Selecting),
-            Some(100) => self.publish(SECOND, 100, SentinelEvent::Selected(node(chosen))),
-            Some(300) => self.promote(chosen, 0),
-            Some(900) => {
-                self.reported[SECOND] = (chosen, 3);
-                self.publish(SECOND, 50, SentinelEvent::Promoted(node(chosen)));
-            }
-            Some(950) => self.switch(self.reported[2].0, chosen, 3),
-            Some(1400) => (0..3).for_each(|index| self.demote(index, chosen)),
-            _ => {}
-        }
-    }
-
-    pub(super) fn switch(&mut self, from: usize, to: usize, epoch: u64) {
-        self.reported = [(to, epoch); 3];
-        for id in 0..3 {
-            self.publish(id, 100, SentinelEvent::Switched { from: node(from), to: node(to) });
-        }
+        let up = (polls == 0).then(|| known_as(it.run_id.to_string()).into());
+        let directory = polls.is_multiple_of(POLLS_PER_LISTING).then(directory);
+        [up, directory, Some(answer.into())].into_iter().flatten().collect()
     }
 }

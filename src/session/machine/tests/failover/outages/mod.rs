@@ -1,0 +1,159 @@
+//! Schedules of hours, with overlapping faults that last from a second to half an hour ([`faults`]).
+//!
+//! The deployment is a single Redis, or has Sentinels that react as real ones do ([`deployment`]), with Redis' defaults
+//! or with the settings that `redis-native setup` writes. The clock jumps from one event to the next. Beside the checks
+//! of the data, the client must make [`progress`].
+
+mod deployment;
+mod faults;
+mod progress;
+
+use super::{Setup, World, play_seeds};
+use crate::config::DeadlineTable;
+use crate::tests::support::{Rng, node};
+use crate::time::Millis;
+use deployment::{Failover, Timeouts};
+use faults::Fault;
+use progress::Progress;
+use tokio::runtime::Runtime;
+
+const SEEDS: u64 = 10;
+const HOUR: Millis = 3_600_000;
+/// Faults begin during this time. The schedule continues until they have ended, and the deployment has recovered.
+const FAULTS_UNTIL: Millis = HOUR;
+const RECOVERY_MS: Millis = 30_000;
+/// The mean time between two writes.
+const WRITE_INTERVAL_MS: Millis = 2_000;
+
+struct Schedule<'a> {
+    world: World<'a>,
+    timeouts: Timeouts,
+    /// The node that was last promoted, or chosen by the operator.
+    master: usize,
+    promoted_at: Millis,
+    /// Outdated Sentinels have led the deployment or the client back to a former master. The count of lost writes can
+    /// then be too low, because the client does not know how all masters are related.
+    has_gone_back: bool,
+    failover: Option<Failover>,
+    /// Since when the Sentinels have missed their master, and when they may next try to replace it.
+    down_since: Option<Millis>,
+    next_election: Millis,
+    /// Since when each node has followed another master than the Sentinels'.
+    misconfigured_since: [Option<Millis>; 3],
+    run_ids: usize,
+    /// The present faults, each with its end.
+    faults: Vec<(Fault, Millis)>,
+    /// The longest time between the beginnings of two faults.
+    max_gap: Millis,
+    next_fault: Millis,
+    next_write: Millis,
+    progress: Progress,
+}
+
+impl<'a> Schedule<'a> {
+    fn new(seed: u64, runtime: &'a Runtime) -> Self {
+        let mut rng = Rng::new(seed);
+        let has_sentinels = rng.below(8) > 0;
+        let has_defaults = rng.below(2) == 0;
+        let setup = Setup {
+            has_sentinels,
+            needs_replica: has_sentinels && rng.below(2) == 0,
+            sync_delay: if has_defaults { 5_000 } else { 1_000 },
+            latency: [0, 0, 5, 50][rng.index(4)],
+            deadlines: [DeadlineTable::CLIENT, DeadlineTable::HELPERS][rng.index(2)],
+            min_tick: 100,
+        };
+
+        Self {
+            max_gap: [60_000, 200_000, 600_000][rng.index(3)],
+            world: World::new(rng, setup, runtime),
+            timeouts: if has_defaults { Timeouts::DEFAULTS } else { Timeouts::OF_SETUP },
+            master: 0,
+            promoted_at: 0,
+            has_gone_back: false,
+            failover: None,
+            down_since: None,
+            next_election: 0,
+            misconfigured_since: [None; 3],
+            run_ids: 3,
+            faults: Vec::new(),
+            next_fault: 5_000,
+            next_write: 0,
+            progress: Progress::default(),
+        }
+    }
+
+    fn play(&mut self) -> Result<(), String> {
+        self.world.connect();
+        let mut end = FAULTS_UNTIL;
+        let mut calm_from = RECOVERY_MS;
+        while self.world.now < end {
+            let is_disturbed =
+                !self.faults.is_empty() || self.failover.is_some() || !self.is_healthy();
+            if is_disturbed {
+                calm_from = self.world.now + RECOVERY_MS;
+                end = end.max(calm_from);
+            } else if self.world.now >= calm_from && self.world.is_idle() {
+                // Nothing happens until the next fault.
+                let next = self.next_fault.min(end).saturating_sub(RECOVERY_MS / 3);
+                self.world.move_clock_to(next.max(self.world.now));
+            }
+            self.advance(end)?;
+        }
+
+        let lost = self.world.check_data(self.master, |_| true)?;
+        if self.has_gone_back { Ok(()) } else { self.world.check_count(lost) }
+    }
+
+    /// Runs the next event.
+    fn advance(&mut self, end: Millis) -> Result<(), String> {
+        let step = if self.failover.is_some() { 100 } else { 1_000 };
+        let next_step = (self.world.now / step + 1) * step;
+        let now =
+            self.world.next_event().min(next_step).min(self.next_write.max(self.world.now + 1));
+        self.progress.pass_time(&self.world, now);
+        self.world.move_clock_to(now);
+
+        if now == next_step {
+            self.continue_failover();
+        }
+        if now.is_multiple_of(1_000) {
+            self.change_faults();
+            self.run_sentinels();
+            self.world.poll_sentinels();
+        }
+        if now >= self.next_write {
+            self.next_write = now + self.world.rng.below(2 * WRITE_INTERVAL_MS);
+            if now < end - RECOVERY_MS / 2 {
+                self.world.write();
+            }
+        }
+
+        self.world.run_client();
+        let connection = self.world.machine.connection.as_ref();
+        self.has_gone_back |= connection
+            .is_some_and(|it| it.since > self.promoted_at && it.node != node(self.master));
+
+        self.progress.check(&self.world, self.failover.is_some())?;
+        for id in std::mem::take(&mut self.world.settled) {
+            self.world.overwrite(id, self.master);
+        }
+        Ok(())
+    }
+}
+
+#[test]
+#[expect(clippy::print_stdout, reason = "a long run reports how much it has covered")]
+fn the_client_makes_progress_through_hours_of_faults() {
+    let mut simulated = 0;
+    play_seeds(SEEDS, &[], |seed, runtime| {
+        let mut schedule = Schedule::new(seed, runtime);
+        let result = schedule.play();
+        simulated += schedule.world.now;
+        result.map_err(|why| {
+            let Schedule { world, faults, .. } = &schedule;
+            format!("{why} (at {} ms, during {faults:?})", world.now)
+        })
+    });
+    println!("{} simulated hours", simulated / HOUR);
+}
