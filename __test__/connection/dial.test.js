@@ -4,58 +4,34 @@
 // runs in there.
 
 const assert = require('node:assert/strict');
-const { execFileSync, spawn, spawnSync } = require('node:child_process');
-const { once } = require('node:events');
+const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { after, before, describe, it, test } = require('node:test');
+const { after, before, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
-const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startNameServer } = require('../support/name-server');
 const { nextEvent } = require('../support/next-event');
+const { inOwnNetwork } = require('../support/own-network');
 
-const INSIDE = 'REDIS_NATIVE_TEST_NETWORK';
-const NAMESPACES = ['--net', '--mount'];
 /** Nobody is there, and nobody says so: what is sent is lost. */
 const FILTERED = '10.9.0.2';
 const QUICK = { reconnectDelay: 20, reconnectDelayMax: 50 };
 
-const isPossible = () => spawnSync('unshare', [...NAMESPACES, 'ip', 'link', 'set', 'lo', 'up']).status === 0;
-
-function outside() {
-  test('names and networks that fail', async (t) => {
-    if (!isPossible()) return t.skip('needs root, unshare and ip, for a network of its own');
-    const resolver = path.join(temporaryFolder('network-'), 'resolv.conf');
-    fs.writeFileSync(resolver, 'nameserver 127.0.0.1\noptions timeout:1 attempts:1\n');
-    const steps = [
-      'ip link set lo up',
-      'ip link add void type veth peer name far',
-      'ip address add 10.9.0.1/24 dev void',
-      'ip link set void up',
-      'ip link set far up',
-      `ip neighbour add ${FILTERED} lladdr 02:00:00:00:00:01 dev void nud permanent`,
-      `mount --bind '${resolver}' /etc/resolv.conf`,
-      `exec '${process.execPath}' --test-reporter=tap '${__filename}'`
-    ];
-    const { server } = await findRedis();
-    const { NODE_TEST_CONTEXT: _, ...rest } = process.env;
-    const child = spawn('unshare', [...NAMESPACES, 'sh', '-c', steps.join(' && ')], {
-      env: { ...rest, [INSIDE]: '1', REDIS_SERVER_BIN: server },
-      stdio: ['ignore', 'pipe', 'inherit']
-    });
-    t.after(() => child.kill('SIGKILL'));
-    let output = '';
-    child.stdout.on('data', (text) => {
-      output += text;
-    });
-    const [code] = await once(child, 'close');
-    assert.equal(code, 0, output);
-    assert.match(output, /# pass [1-9]/);
-  });
+function setUp() {
+  const resolver = path.join(temporaryFolder('network-'), 'resolv.conf');
+  fs.writeFileSync(resolver, 'nameserver 127.0.0.1\noptions timeout:1 attempts:1\n');
+  return [
+    'ip link add void type veth peer name far',
+    'ip address add 10.9.0.1/24 dev void',
+    'ip link set void up',
+    'ip link set far up',
+    `ip neighbour add ${FILTERED} lladdr 02:00:00:00:00:01 dev void nud permanent`,
+    `mount --bind '${resolver}' /etc/resolv.conf`
+  ];
 }
 
 function inside() {
@@ -181,6 +157,47 @@ function inside() {
       assert.deepEqual(new Set(asked), new Set(['only4.test a', 'only6.test aaaa']));
     });
 
+    it('whose lookup fails because of AAAA is looked up for IPv4 alone, at once in a reconnection', async (t) => {
+      names.set('alpine.test', { a: ['127.0.0.1'], failsWithAaaa: true });
+      const { client, errors } = open(t, 'alpine.test');
+      await client.ping();
+      assert.deepEqual(errors, []);
+
+      const asked = questionsDuring(t, /^alpine\.test$/);
+      client.disconnect(true);
+      await nextEvent(client, 'ready');
+      assert.deepEqual(new Set(asked), new Set(['alpine.test a']));
+    });
+
+    it('that needed IPv4 alone is followed when its server moves to IPv6', async (t) => {
+      const port = await freePort();
+      const [four, six] = await Promise.all(['127.0.0.1', '::1'].map((host) => startRedis({ host, port })));
+      t.after(() => Promise.all([four.stop(), six.stop()]));
+      await six.cli('SET', 'family', 6);
+      const moved = { 'stale-a.test': { a: ['127.0.0.1'], aaaa: ['::1'] }, 'no-a.test': { aaaa: ['::1'] } };
+      const clients = Object.keys(moved).map((name) => {
+        names.set(name, { a: ['127.0.0.1'], failsWithAaaa: true });
+        return open(t, name, { port }).client;
+      });
+      await Promise.all(clients.map((client) => client.ping()));
+
+      for (const [name, records] of Object.entries(moved)) names.set(name, records);
+      await four.stop();
+      assert.deepEqual(await Promise.all(clients.map((client) => client.get('family'))), ['6', '6']);
+    });
+
+    it('that does not exist costs three queries in an attempt', async (t) => {
+      const asked = questionsDuring(t, /^missing\.test$/);
+      await complaint(open(t, 'missing.test', { retryStrategy: null }).client);
+      assert.deepEqual(asked.sort(), ['missing.test a', 'missing.test a', 'missing.test aaaa']);
+    });
+
+    it('with a refusing address and one without a route counts as refused', async (t) => {
+      names.set('docker.test', { a: ['127.0.0.1'], aaaa: ['2001:db8::1'] });
+      const { client } = open(t, 'docker.test', { port: await freePort() });
+      assert.equal((await complaint(client)).code, 'ECONNREFUSED');
+    });
+
     it('of a Sentinel that is gone is looked up once a second, and more often if no other answers', async (t) => {
       const deployment = await sentinelsFor(t, { sentinels: 1, quorum: 1, replicas: 0, downAfter: 10_000 });
       const [{ host, port }] = deployment.sentinels;
@@ -265,5 +282,4 @@ function inside() {
   });
 }
 
-if (process.env[INSIDE]) inside();
-else outside();
+inOwnNetwork({ name: 'names and networks that fail', file: __filename, setUp }, inside);

@@ -9,6 +9,8 @@ const TYPES = { 1: 'a', 28: 'aaaa' };
 const SERVFAIL = 2;
 const NXDOMAIN = 3;
 const HEADER = 12;
+/** The two queries of a lookup arrive within this time. */
+const BOTH_QUERIES_MS = 50;
 
 /** @param {string} address */
 function bytesOf(address) {
@@ -52,19 +54,28 @@ function answerTo(query, end, code, addresses) {
 
 /**
  * Starts the server on 127.0.0.1:53.
- * @param {Map<string, {a?: string[], aaaa?: string[], delay?: number, silent?: boolean | 'a' | 'aaaa', fails?: boolean}>}
- *   names the records, which the test may change
+ * @param {Map<string, {a?: string[], aaaa?: string[], delay?: number, silent?: boolean | 'a' | 'aaaa', fails?: boolean,
+ *   failsWithAaaa?: boolean}>} names the records, which the test may change. `failsWithAaaa` also fails the query for A
+ *   of the same lookup, so that glibc has the result that musl has if only the query for AAAA fails
  * @returns {Promise<dgram.Socket>} emits `question` with the name and the type of each query
  */
 async function startNameServer(names) {
   const socket = dgram.createSocket('udp4');
+  /** The name and the port of each lookup that has asked for AAAA. */
+  const askedAaaa = new Set();
   socket.on('message', (query, { port, address }) => {
     const { name, type, end } = questionOf(query);
     const entry = names.get(name);
     socket.emit('question', name, type);
     if (entry?.silent === true || (type && entry?.silent === type)) return;
-    const answer = answerTo(query, end, entry?.fails ? SERVFAIL : entry ? 0 : NXDOMAIN, entry?.[type] ?? []);
-    setTimeout(() => socket.send(answer, port, address), entry?.delay ?? 0);
+    if (type === 'aaaa') askedAaaa.add(`${name} ${port}`);
+
+    const send = () => {
+      const fails = entry?.fails || (entry?.failsWithAaaa && askedAaaa.has(`${name} ${port}`));
+      const code = fails ? SERVFAIL : entry ? 0 : NXDOMAIN;
+      socket.send(answerTo(query, end, code, entry?.[type] ?? []), port, address);
+    };
+    setTimeout(send, entry?.delay ?? (entry?.failsWithAaaa ? BOTH_QUERIES_MS : 0));
   });
   socket.bind(53, '127.0.0.1');
   await once(socket, 'listening');

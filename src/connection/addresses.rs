@@ -1,6 +1,6 @@
 //! Tries the addresses of a host until one is suitable.
 
-use super::resolve;
+use super::resolve::{note_connected, resolve};
 use crate::address::Address;
 use crate::error::Error;
 use futures_util::stream::{FuturesUnordered, StreamExt};
@@ -53,11 +53,14 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
         tokio::select! {
             Some((connected, ip)) = connecting.next() => match connected {
                 Ok(stream) => {
+                    note_connected(address);
                     setting_up.push(set_up(stream, ip));
                     next_start = Instant::now() + HANDSHAKE_HEAD_START;
                 }
                 Err(error) => {
-                    outcome.connect_error = Some(Error::io("connect", &error));
+                    // A refusal comes from the server's host, so it tells more than an address without a route.
+                    let refusal = outcome.connect_error.take().filter(Error::is_refused);
+                    outcome.connect_error = refusal.or_else(|| Some(Error::io("connect", &error)));
                     next_start = Instant::now();
                 }
             },
