@@ -370,7 +370,10 @@ declare namespace createHelpers {
     port?: Unchecked;
     /** Unix domain socket, used instead of `host` and `port`, and without TLS. */
     path?: string | undefined;
-    /** IP version: 4, 6 (also `'IPv4'`, `'IPv6'`), or 0 for either. Default: `0`. */
+    /**
+     * IP version: 4, 6 (also `'IPv4'`, `'IPv6'`), or 0 for either. With 0, a failed lookup is repeated for
+     * IPv4 alone. Default: `0`.
+     */
     family?: Unchecked;
     /** ACL user for the data nodes. */
     username?: string | undefined;
@@ -428,8 +431,9 @@ declare namespace createHelpers {
     retryStrategy?: ((failures: number) => unknown) | null | undefined;
     /**
      * With N, queued commands fail with `MaxRetriesPerRequestError` after every N + 1 consecutive connection
-     * failures, including a lost connection. With `null`, commands wait indefinitely for a connection and a
-     * reply. The queue limits, and deadlines that you set, still apply. Default: no limit (ioredis: 20).
+     * failures, including a lost connection. With `null` or `false`, commands wait indefinitely for a
+     * connection and a reply. The queue limits, and deadlines that you set, still apply. Default: no limit
+     * (ioredis: 20).
      */
     maxRetriesPerRequest?: number | null | undefined;
     /**

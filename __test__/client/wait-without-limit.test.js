@@ -47,6 +47,8 @@ describe('maxRetriesPerRequest: null', () => {
     const others = [
       waiting.duplicate(),
       usual.duplicate(NO_LIMIT),
+      usual.duplicate({ maxRetriesPerRequest: false }),
+      createHelpers({ host, port, maxRetriesPerRequest: false }).client,
       createHelpers({ host, port, ...NO_LIMIT }).client
     ];
     for (const client of others) {
@@ -56,9 +58,12 @@ describe('maxRetriesPerRequest: null', () => {
     const clients = [
       ...others,
       connect({ ...waiting.options }),
+      connect({ ...connect({ maxRetriesPerRequest: false }).options }),
       connect({ ...usual.options, ...NO_LIMIT }),
       connect(Object.assign(connect().options, NO_LIMIT)),
-      ...[-1, Number.POSITIVE_INFINITY].map((maxRetriesPerRequest) => connect({ maxRetriesPerRequest }))
+      ...[false, -1, Number.POSITIVE_INFINITY].map((maxRetriesPerRequest) =>
+        connect({ maxRetriesPerRequest })
+      )
     ];
     const replies = Promise.all(clients.map((client) => client.ping()));
     await outlastDefaultDeadline();

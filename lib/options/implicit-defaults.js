@@ -21,6 +21,19 @@ const IMPLICIT_DEFAULTS = {
  */
 const UNSET_RETRIES = false;
 
+/** Every `client.options` has these, and so has any copy of it, even through JSON. An application sets few of them. */
+const MARKS_OF_A_COPY = ['followPromotion', 'holdLimit', 'queueMaxBytes', 'reconnectDelayMax', 'waitTimeout'];
+
+/**
+ * Tells the placeholder from a `false` that the application has set, which means no limit, as in ioredis.
+ * @param {Record<string, any>} given
+ * @returns {{maxRetriesPerRequest?: null}} the value that replaces a `false`
+ */
+function resolveFalseRetries(given) {
+  if (given.maxRetriesPerRequest !== UNSET_RETRIES) return {};
+  return { maxRetriesPerRequest: MARKS_OF_A_COPY.every((name) => name in given) ? undefined : null };
+}
+
 /** @param {unknown} value */
 const ordinaryProperty = (value) => ({ value, configurable: true, enumerable: true, writable: true });
 
@@ -54,4 +67,4 @@ function addImplicitDefaults(options) {
   if (options.maxRetriesPerRequest === undefined) options.maxRetriesPerRequest = UNSET_RETRIES;
 }
 
-module.exports = { IMPLICIT_DEFAULTS, UNSET_RETRIES, addImplicitDefaults };
+module.exports = { IMPLICIT_DEFAULTS, addImplicitDefaults, resolveFalseRetries };

@@ -4,7 +4,7 @@ const { checkOptions, isUnset } = require('./check-options');
 const { parseArguments } = require('./connection-string');
 const { WAITS_FOR_ANSWER } = require('./deadlines');
 const { withoutEmptyValues } = require('./empty-values');
-const { UNSET_RETRIES, addImplicitDefaults } = require('./implicit-defaults');
+const { addImplicitDefaults } = require('./implicit-defaults');
 const { readOrIgnore, warnOnce } = require('./lenient-option');
 const { defaultStrategy, isDefaultStrategy } = require('./retry-strategy');
 const { ACCEPTED, IGNORED } = require('./table');
@@ -74,7 +74,6 @@ function readOptions(args) {
   // `duplicate()` passes on the default strategy of its client. That is recreated, because the new client may
   // have other delays.
   if (isDefaultStrategy(given.retryStrategy)) delete given.retryStrategy;
-  if (given.maxRetriesPerRequest === UNSET_RETRIES) delete given.maxRetriesPerRequest;
   checkSupport(given);
 
   const options = /** @type {any} */ ({ ...DEFAULTS, ...given });

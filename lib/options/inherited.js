@@ -1,6 +1,7 @@
 'use strict';
 
 const { WAITS_FOR_ANSWER } = require('./deadlines');
+const { resolveFalseRetries } = require('./implicit-defaults');
 const { CLIENT } = require('./table');
 const { hiddenSecretsOf } = require('./secrets');
 
@@ -34,6 +35,7 @@ function copyOptions(given) {
   return {
     ...hiddenSecretsOf(given),
     ...visible,
+    ...resolveFalseRetries(visible),
     ...(given[WAITS_FOR_ANSWER] && { [WAITS_FOR_ANSWER]: true })
   };
 }

@@ -148,7 +148,8 @@ const SUPPORTED = {
     type: 'Unchecked',
     default: 0,
     variable: 'JAMBONES_REDIS_FAMILY',
-    description: "IP version: 4, 6 (also `'IPv4'`, `'IPv6'`), or 0 for either."
+    description:
+      "IP version: 4, 6 (also `'IPv4'`, `'IPv6'`), or 0 for either. With 0, a failed lookup is repeated for IPv4 alone."
   },
   username: { type: 'string', description: 'ACL user for the data nodes.' },
   password: {
@@ -224,7 +225,7 @@ const SUPPORTED = {
     type: 'number | null',
     implicit: 'no limit (ioredis: 20)',
     description:
-      'With N, queued commands fail with `MaxRetriesPerRequestError` after every N + 1 consecutive connection failures, including a lost connection. With `null`, commands wait indefinitely for a connection and a reply. The queue limits, and deadlines that you set, still apply.'
+      'With N, queued commands fail with `MaxRetriesPerRequestError` after every N + 1 consecutive connection failures, including a lost connection. With `null` or `false`, commands wait indefinitely for a connection and a reply. The queue limits, and deadlines that you set, still apply.'
   },
   reconnectOnError: {
     type: '((error: ReplyError) => boolean | 0 | 1 | 2) | null',
