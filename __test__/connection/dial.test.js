@@ -202,22 +202,23 @@ function inside() {
       const deployment = await sentinelsFor(t, { sentinels: 1, quorum: 1, replicas: 0, downAfter: 10_000 });
       const [{ host, port }] = deployment.sentinels;
       const gone = { host: 'gone.test', port };
-      const { client } = clientFor(t, deployment, { sentinels: [{ host, port }, gone], family: 4 });
+      const { client } = clientFor(t, deployment, { sentinels: [{ host, port }, gone] });
       await client.ping();
       const asked = questionsDuring(t, /^gone\.test$/);
-      const lookupsPerSecond = async () => {
+      const lookupsPerSecond = async (ms) => {
         const start = performance.now();
         asked.length = 0;
-        await sleep(3_000);
-        // The first lookup begins the first interval.
-        return ((asked.length - 1) * 1000) / (performance.now() - start);
+        await sleep(ms);
+        // Each lookup asks for A. The two lookups of the first attempt begin the first interval.
+        const lookups = asked.filter((question) => question.endsWith(' a')).length;
+        return ((lookups - 2) * 1000) / (performance.now() - start);
       };
 
-      const beside = await lookupsPerSecond();
+      const beside = await lookupsPerSecond(6_000);
       assert.ok(beside > 0 && beside <= 1, `${beside} lookups a second`);
 
       deployment.sentinels[0].kill();
-      const alone = await lookupsPerSecond();
+      const alone = await lookupsPerSecond(2_000);
       assert.ok(alone > 1, `${alone} lookups a second`);
     });
 

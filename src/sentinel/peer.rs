@@ -38,7 +38,7 @@ const MAX_ROUND_TRIP_MS: Millis = 1_000;
 /// The delay between attempts to connect doubles within these bounds.
 const MIN_RECONNECT_DELAY_MS: Millis = 100;
 const MAX_RECONNECT_DELAY_MS: Millis = 400;
-/// While other Sentinels answer, a name that does not resolve is looked up again after this time.
+/// While other Sentinels answer, a name that does not resolve causes at most one lookup in this time.
 const FAILED_LOOKUP_INTERVAL: Duration = Duration::from_secs(1);
 /// The shortest time between two logins with new credentials.
 const REAUTH_INTERVAL: Duration = Duration::from_secs(1);
@@ -263,8 +263,10 @@ impl Peer {
     /// failure is returned again, so that the name server is not asked at every attempt.
     async fn resolve(&self, reachable: &Address) -> Result<Vec<SocketAddr>, Error> {
         let failed_lookup = self.state().failed_lookup.clone();
+        // Without a family, a failure has taken two lookups.
+        let lookups = if self.config.family == 0 { 2 } else { 1 };
         if let Some((at, error)) = failed_lookup
-            && at.elapsed() < FAILED_LOOKUP_INTERVAL
+            && at.elapsed() < FAILED_LOOKUP_INTERVAL * lookups
             && (self.has_answer)()
         {
             return Err(error);
