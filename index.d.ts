@@ -431,7 +431,7 @@ declare namespace createHelpers {
     retryStrategy?: ((failures: number) => unknown) | null | undefined;
     /**
      * With N, queued commands fail with `MaxRetriesPerRequestError` after every N + 1 consecutive connection
-     * failures, including a lost connection. With `null` or `false`, commands wait indefinitely for a
+     * failures, including a lost connection. With `null` or `false`, commands wait up to 24 days for a
      * connection and a reply. The queue limits, and deadlines that you set, still apply. Default: no limit
      * (ioredis: 20).
      */

@@ -225,7 +225,7 @@ const SUPPORTED = {
     type: 'number | null',
     implicit: 'no limit (ioredis: 20)',
     description:
-      'With N, queued commands fail with `MaxRetriesPerRequestError` after every N + 1 consecutive connection failures, including a lost connection. With `null` or `false`, commands wait indefinitely for a connection and a reply. The queue limits, and deadlines that you set, still apply.'
+      'With N, queued commands fail with `MaxRetriesPerRequestError` after every N + 1 consecutive connection failures, including a lost connection. With `null` or `false`, commands wait up to 24 days for a connection and a reply. The queue limits, and deadlines that you set, still apply.'
   },
   reconnectOnError: {
     type: '((error: ReplyError) => boolean | 0 | 1 | 2) | null',
