@@ -67,11 +67,14 @@ async function relayTo(t, target, { closesAt } = {}) {
   };
 }
 
+const socketTable = () => fs.readFileSync('/proc/net/tcp', 'utf8');
+const inTable = (port) => `0100007F:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+
 /** Whether the kernel still has a socket with this local port, which could retransmit. */
-function isOpen(port) {
-  const local = `0100007F:${port.toString(16).toUpperCase().padStart(4, '0')}`;
-  return new RegExp(`^ *\\d+: ${local} `, 'm').test(fs.readFileSync('/proc/net/tcp', 'utf8'));
-}
+const isOpen = (port) => new RegExp(`^ *\\d+: ${inTable(port)} `, 'm').test(socketTable());
+
+/** Whether the client with this port has acknowledged all replies. Until then, its server could not send a FIN. */
+const hasAcknowledged = (port) => new RegExp(`[\\dA-F] ${inTable(port)} 01 00000000:`).test(socketTable());
 
 /**
  * Cuts a client off from its server, and calls `write`. Returns when the client has reported the loss.
@@ -79,6 +82,7 @@ function isOpen(port) {
  */
 async function partition(server, client, write = () => client.incr('n')) {
   const port = server.clientPort?.() ?? (await portOf(client));
+  await pollUntil(() => hasAcknowledged(port));
   const healOld = drop(`tcp sport ${port} tcp dport ${server.port}`);
   const healNew = drop(`tcp dport ${server.port} tcp flags syn`);
 

@@ -3,6 +3,9 @@
 //! The client keeps that socket until the next connection is ready. If it leads to the same server, the client has the
 //! server close the old one. The FIN acknowledges every byte that has arrived, so a request that is still
 //! unacknowledged then has not run, and never will. This also holds if a proxy sends the FIN.
+//!
+//! No FIN comes while the server's TCP waits to retransmit a reply. That is also so if only the client's delayed
+//! acknowledgement of the last reply was dropped, as is usual for a busy connection.
 
 use crate::client::Client;
 use crate::connection::{Connection, close_other};
