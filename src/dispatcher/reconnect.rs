@@ -75,8 +75,7 @@ impl Dispatcher {
     /// Treats the current connection as lost, but keeps its socket and the requests in flight until the next connection
     /// is attached (`src/session/kept_socket.rs`). Returns false if that could not save a request.
     pub fn keep_socket(&mut self, cause: &str, tape: &mut Tape) -> bool {
-        let has_failed_write =
-            |it: &Request| it.flags.contains(Flags::EXPIRED) && it.changes_data();
+        let has_failed_write = |it: &Request| it.flags.contains(Flags::EXPIRED | Flags::WRITE);
         let is_useful =
             self.queue.has_non_idempotent() && !self.queue.sent().iter().any(has_failed_write);
         let Some(link) = self.link.as_mut().filter(|link| is_useful && !link.is_ending()) else {

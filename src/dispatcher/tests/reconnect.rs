@@ -22,6 +22,23 @@ fn requests_in_flight_are_retried_in_order_or_rejected() {
 }
 
 #[test]
+fn a_socket_is_not_kept_if_it_could_deliver_a_write_that_has_failed() {
+    let publish = Flags::WRITE | Flags::NO_DATA;
+    for (flags, is_kept) in [(READ, true), (SET, false), (publish, false)] {
+        let mut harness = Harness::standalone();
+        harness.submit(&[("first k", flags | Flags::USER_TIMEOUT)]);
+        harness.now = 500_000;
+        harness.submit(&[("incr n", INCR)]);
+        harness.tick(1_000_000);
+        assert_eq!(harness.settled(), "first k = DEADLINE_SENT");
+
+        harness.update(|dispatcher, tape| {
+            assert_eq!(dispatcher.keep_socket("lost", tape), is_kept, "{flags:?}");
+        });
+    }
+}
+
+#[test]
 fn a_request_is_rejected_when_its_tenth_connection_is_lost() {
     let mut harness = Harness::standalone();
     harness.submit(&[("get a", READ)]);
