@@ -56,7 +56,7 @@ pub struct Client {
     /// Without heartbeats: the time until which the probe before a command makes another one unnecessary.
     role_checked_until: AtomicU64,
     started: Instant,
-    /// The time of a simulation, which replaces the real one.
+    /// The time of a test, which replaces the real one.
     #[cfg(test)]
     clock: Option<Millis>,
     /// With Sentinels: when the runtime last showed that the process is running.
@@ -143,11 +143,6 @@ impl Client {
     #[cfg(test)]
     pub fn set_clock(&mut self, now: Millis) {
         self.clock = Some(now);
-    }
-
-    #[cfg(test)]
-    pub fn advance_clock(&mut self, millis: Millis) {
-        self.started -= Duration::from_millis(millis);
     }
 
     /// Locks the inbox. Lock it before the dispatcher, never while the dispatcher is locked.

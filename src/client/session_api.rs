@@ -113,7 +113,7 @@ impl Client {
     pub fn detach(&self, generation: u64, cause: &str) {
         let mut tape = Tape::default();
         let mut dispatcher = self.dispatcher();
-        match dispatcher.connection().filter(|_| dispatcher.is_connected()) {
+        match dispatcher.live_connection() {
             Some(connection) if connection.generation == generation => connection.close(true),
             _ => return,
         }
@@ -238,7 +238,7 @@ impl Client {
             dispatcher.flush_if_open();
         }
 
-        if let Some(connection) = dispatcher.connection().filter(|_| dispatcher.is_connected()) {
+        if let Some(connection) = dispatcher.live_connection() {
             connection.close(false);
         }
         dispatcher.close(&mut tape);
@@ -293,10 +293,7 @@ impl Client {
     /// Ends the connection if sent data is not acknowledged. A busy server does acknowledge it, even if it accepts no
     /// more.
     pub fn check_acknowledgements(&self) {
-        let connection = {
-            let dispatcher = self.dispatcher();
-            dispatcher.connection().filter(|_| dispatcher.is_connected()).cloned()
-        };
+        let connection = self.dispatcher().live_connection().cloned();
         if let Some(connection) = connection
             && let Some(reason) = connection.check_acknowledgements(self.now(), || {
                 self.dispatcher().queue().bytes_after_oldest()
@@ -330,8 +327,7 @@ impl Client {
     /// Returns the current connection if a non-idempotent command is in flight, unless it counts as lost.
     pub fn connection_to_check(&self) -> Option<Arc<Connection>> {
         let dispatcher = self.dispatcher();
-        let needs_check = dispatcher.is_connected() && dispatcher.queue().has_non_idempotent();
-        dispatcher.connection().filter(|_| needs_check).cloned()
+        dispatcher.live_connection().filter(|_| dispatcher.queue().has_non_idempotent()).cloned()
     }
 
     /// Resets a kept socket. Its requests are handled as after any lost connection.

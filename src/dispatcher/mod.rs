@@ -800,8 +800,13 @@ impl Dispatcher {
         self.link.as_ref().filter(|link| link.is_kept()).map(Link::connection)
     }
 
+    /// The connection, unless it counts as lost.
+    pub fn live_connection(&self) -> Option<&Arc<Connection>> {
+        self.link.as_ref().filter(|link| !link.is_kept()).map(Link::connection)
+    }
+
     pub fn is_connected(&self) -> bool {
-        self.link.as_ref().is_some_and(|link| !link.is_kept())
+        self.live_connection().is_some()
     }
 
     /// True once the client has had a connection.

@@ -115,7 +115,7 @@ impl<'a> World<'a> {
     }
 
     fn tick(&mut self) {
-        self.client.advance_clock(100);
+        self.client.set_clock(self.client.now() + 100);
         self.client.expire();
     }
 

@@ -155,7 +155,7 @@ impl Harness {
 
     /// Moves the client's clock forward.
     pub fn advance(&mut self, millis: Millis) {
-        self.client.advance_clock(millis);
+        self.client.set_clock(self.client.now() + millis);
     }
 
     /// Runs the checks of a tick, `later` milliseconds from now.
