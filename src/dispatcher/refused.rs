@@ -46,6 +46,13 @@ struct Outstanding {
     reads: HashMap<u64, Execution>,
 }
 
+impl Outstanding {
+    fn add_retry(&mut self, request: &Request) {
+        self.retries.add(request);
+        self.last_retry = self.last_retry.max(request.sequence);
+    }
+}
+
 /// The refusals of the current connection.
 #[derive(Debug, Default)]
 pub struct RefusedRequests {
@@ -116,8 +123,7 @@ impl RefusedRequests {
 
     fn retry(&mut self, request: Request) {
         if let Some(outstanding) = &mut self.outstanding {
-            outstanding.retries.add(&request);
-            outstanding.last_retry = outstanding.last_retry.max(request.sequence);
+            outstanding.add_retry(&request);
         }
         self.unqueued.push(request);
     }
@@ -230,7 +236,8 @@ impl RefusedRequests {
             return;
         };
         let mut reads = std::mem::take(&mut outstanding.reads);
-        (outstanding.retries, outstanding.last_retry) = (Earlier::default(), 0);
+        let last_retry = std::mem::take(&mut outstanding.last_retry);
+        outstanding.retries = Earlier::default();
 
         queue.put_back(std::mem::take(&mut self.unqueued));
         for mut request in queue.take_waiting() {
@@ -241,6 +248,10 @@ impl RefusedRequests {
                 let failure = failure_after(&request, &error);
                 queue.fail(request, &failure, tape);
             } else {
+                // A read that has passed `sequence` was refused. A later write in flight may still take effect first.
+                if request.refusal.is_some() && request.sequence <= last_retry {
+                    outstanding.add_retry(&request);
+                }
                 queue.push(request);
             }
         }

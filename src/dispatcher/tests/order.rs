@@ -101,6 +101,25 @@ fn a_refused_request_waits_for_the_replies_in_flight() {
 }
 
 #[test]
+fn a_refused_read_that_has_passed_a_write_is_never_repeated_after_a_later_write() {
+    let loading = "-LOADING Redis is loading the dataset in memory\r\n";
+    for (last_reply, read) in [("+OK\r\n", "; get b = LOADING; set b v = OK"), (loading, "")] {
+        let mut harness = refused();
+        harness.tick(100);
+        harness.submit(&[("set a v", SET), ("get b", READ), ("set b v", SET)]);
+        harness.reply("+OK\r\n");
+        assert_eq!(harness.sent(), "set k v; get b; set a v; set b v");
+
+        for reply in [loading, "+OK\r\n", last_reply] {
+            harness.reply(reply);
+            harness.tick(200);
+        }
+        assert_eq!(harness.settled(), format!("set k v = OK; set a v = OK{read}"));
+        assert_eq!(harness.sent(), if read.is_empty() { "get b; set b v" } else { "" });
+    }
+}
+
+#[test]
 fn a_request_that_takes_effect_rejects_the_refused_ones_before_it() {
     let select = ("select 1", KEYS | Flags::SELECT);
     let (watch, auth) = (("watch k", Flags::WATCH), ("auth other", KEYS | Flags::CHANGES_USER));
