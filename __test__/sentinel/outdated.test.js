@@ -112,6 +112,39 @@ describe('a new Sentinel at a known address', { concurrency: true }, () => {
     assert.equal(await next.cli('GET', 'k'), 'v');
   });
 
+  it('is still followed alone after another replacement, and beside an old Sentinel', async (t) => {
+    const [{ deployment, master, client }, next] = await Promise.all([
+      afterFailovers(t),
+      sentinelsFor(t, { replicas: 1, downAfter: 60_000 })
+    ]);
+    const [lone, old] = deployment.sentinels;
+    for (const server of [...deployment.sentinels, ...deployment.nodes]) server.kill();
+    await restartWith(lone, next.master);
+    await client.set('n', 0);
+
+    await Promise.all([restartWith(lone, next.master), restartWith(old, master)]);
+    await Promise.all([heardOf(client, next.master, 4), heardOf(client, master, 1)]);
+
+    let count = 0;
+    let report;
+    client.once('failover', (detail) => (report = detail));
+    const requested = next.sentinels[0].cli('SENTINEL', 'FAILOVER', 'mymaster');
+    while (!report) count = await client.incr('n');
+    await requested;
+    assert.equal(await next.replicas[0].cli('GET', 'n'), String(count));
+  });
+
+  it('is followed alone, if the other Sentinels cannot replace their dead master', LONG, async (t) => {
+    const [{ deployment, client }, next] = await Promise.all([
+      afterFailovers(t, { downAfter: 1000 }, { commandDeadline: 60_000 }),
+      redisFor(t)
+    ]);
+    for (const server of deployment.nodes) server.kill();
+    await restartWith(deployment.sentinels[0], next, 'sentinel config-epoch mymaster 2');
+    await client.set('k', 'v');
+    assert.equal(await next.cli('GET', 'k'), 'v');
+  });
+
   it('leads a planned failover that loses no write', async (t) => {
     const { deployment, master, client } = await afterFailovers(t);
     const [leader] = deployment.sentinels;

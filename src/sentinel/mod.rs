@@ -11,7 +11,7 @@ mod view;
 pub use event::SentinelEvent;
 pub use group::{SentinelUpdate, Subscription};
 pub use peer::{Access, PeerReport};
-pub use query::{Answer, Leading, Listed};
+pub use query::{Answer, Leading, Listed, MasterState};
 pub use view::{SentinelStatus, View};
 
 /// The parsers of this module, for fuzzing.

@@ -9,6 +9,7 @@ use crate::config::{SentinelGroup, WantedRole};
 use crate::connection::unavailable_commands;
 use crate::error::{Error, is_unavailable_command};
 use crate::outbox::Notice;
+use crate::time::Millis;
 use futures_util::future::join_all;
 use redis::aio::MultiplexedConnection;
 use redis::{Cmd, RedisError, Value};
@@ -16,6 +17,8 @@ use std::collections::{HashMap, HashSet};
 
 /// The lists of replicas and Sentinels are long and seldom change, so only every tenth poll reads them.
 const POLLS_PER_LISTING: usize = 10;
+/// Sentinels that can replace their master do so within this time after they regard it as down.
+const FAILOVER_MS: Millis = 10_000;
 /// The only query that a client cannot do without.
 const ADDRESS: &str = "get-master-addr-by-name";
 
@@ -34,6 +37,7 @@ pub struct Answer {
     pub node: Option<Address>,
     /// The configuration epoch; `None` if `SENTINEL MASTER` is unavailable.
     pub epoch: Option<u64>,
+    pub master: MasterState,
     /// The failover that the Sentinel leads; `None` if `SENTINEL MASTER` is unavailable.
     pub leading: Option<Leading>,
     /// The step that the failover has reached before the promotion is announced. A client that has just connected has
@@ -43,6 +47,20 @@ pub struct Answer {
     pub others: Vec<String>,
     /// The master, and the replicas that the Sentinel can reach.
     pub nodes: Vec<Address>,
+}
+
+/// What a Sentinel knows about its master.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum MasterState {
+    /// The Sentinel reaches the master.
+    #[default]
+    Working,
+    /// It has lost the connection, or has never had a reply.
+    Failing,
+    /// It has regarded the master as down for [`FAILOVER_MS`].
+    Lost,
+    /// `SENTINEL MASTER` is unavailable.
+    Hidden,
 }
 
 /// The failover that a Sentinel leads.
@@ -167,11 +185,13 @@ impl Queries {
             }
         }
 
+        let is_hidden = self.unavailable.contains("master");
         let reachable =
             replicas.iter().filter(|it| !has_flag(it, "s_down")).filter_map(node_address);
         Answer {
             node: Some(node),
             epoch: details.get("config-epoch").and_then(|epoch| epoch.parse().ok()),
+            master: if is_hidden { MasterState::Hidden } else { master_state(details) },
             leading: leading(details),
             step: is_promoting(details).then(|| promotion_step(details, replicas)),
             others: Vec::new(),
@@ -242,6 +262,19 @@ impl Queries {
 
 fn is_unavailable(error: &RedisError) -> bool {
     reply_text(error).is_some_and(|reply| is_unavailable_command(&reply))
+}
+
+/// The state in the reply to `SENTINEL MASTER`.
+fn master_state(master: &HashMap<String, String>) -> MasterState {
+    let down_for = master.get("s-down-time").and_then(|time| time.parse::<Millis>().ok());
+    // The run id is empty until the master has replied to `INFO`, which a Sentinel sends only every ten seconds.
+    let has_replied = master.get("runid").is_none_or(|id| !id.is_empty())
+        || master.get("last-ping-sent").is_some_and(|pending_for| pending_for == "0");
+    match down_for {
+        Some(FAILOVER_MS..) => MasterState::Lost,
+        None if has_replied && !has_flag(master, "disconnected") => MasterState::Working,
+        _ => MasterState::Failing,
+    }
 }
 
 /// The failover in the reply to `SENTINEL MASTER`.
@@ -389,6 +422,20 @@ mod tests {
         ] {
             let replica = fields(&array(&format!("ip 10.0.0.2 port 6379 flags {more}")));
             assert_eq!(healthy_replica(&replica).is_some(), is_offered, "{more}");
+        }
+    }
+
+    #[test]
+    fn a_master_works_once_it_has_replied_and_is_lost_if_no_failover_comes() {
+        for (reply, state) in [
+            ("runid abc flags master", MasterState::Working),
+            ("runid  flags master last-ping-sent 0", MasterState::Working),
+            ("runid  flags master last-ping-sent 50", MasterState::Failing),
+            ("runid abc flags master,disconnected", MasterState::Failing),
+            ("runid abc flags s_down,master s-down-time 9999", MasterState::Failing),
+            ("runid abc flags s_down,master s-down-time 10000", MasterState::Lost),
+        ] {
+            assert_eq!(master_state(&fields(&array(reply))), state, "{reply}");
         }
     }
 

@@ -14,7 +14,7 @@ use crate::address::Address;
 use crate::error::Error;
 use crate::outbox::Notice;
 use crate::time::{Millis, timeout_with_rtt};
-use replacement::Replacement;
+use replacement::{Predecessor, Replacement};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// Beyond this number, discovered Sentinels would only add connections. Configured ones are always used.
@@ -34,8 +34,10 @@ pub struct View {
     trusted: Option<usize>,
     /// Whether a client has connected to a node of that deployment.
     is_in_use: bool,
-    /// A deployment of replacements that is trusted too, for now.
-    substitute: Option<usize>,
+    /// The deployment that the trusted one has taken over from, unless that was a return.
+    predecessor: Option<Predecessor>,
+    /// The trusted deployment has taken over, and has not answered at most configured addresses since.
+    is_interim: bool,
     /// Since when the choice of a deployment has waited for more replies.
     undecided_since: Option<Millis>,
 }
@@ -49,7 +51,7 @@ struct Sentinel {
     run_id: Option<String>,
     /// Sentinels of one deployment have the same number.
     deployment: usize,
-    /// Set if it has taken the address of a trusted Sentinel, until it joins the trusted deployment.
+    /// Set if its address has had a trusted Sentinel, until it joins the trusted deployment.
     replacement: Option<Replacement>,
     /// The last [`Answer::nodes`], which is kept while the Sentinel is unreachable.
     nodes: Vec<Address>,
@@ -89,6 +91,11 @@ struct Downtime {
 impl Sentinel {
     fn is_up(&self) -> bool {
         self.access.is_some()
+    }
+
+    /// True for a configured address that has had a trusted Sentinel, and has none that answers now.
+    fn is_vacant(&self) -> bool {
+        self.is_seed && self.replacement.is_some() && !self.is_up()
     }
 
     fn reports(&self, node: &Address) -> bool {
@@ -165,8 +172,7 @@ impl View {
     /// Applies a report. Returns false if clients need not be notified.
     pub fn apply(&mut self, now: Millis, id: SentinelId, report: &PeerReport) -> bool {
         let is_relevant = self.update(now, id, report);
-        let has_client_failed = matches!(report, PeerReport::Reached(false) | PeerReport::Unserved);
-        let has_changed = self.choose_deployment(now, has_client_failed);
+        let has_changed = self.choose_deployment(now, report);
         is_relevant || has_changed
     }
 
@@ -190,7 +196,7 @@ impl View {
             PeerReport::Event(_) if !sentinel.is_up() => return false,
             PeerReport::Event(event) => {
                 sentinel.on_event(now, event);
-                return [self.trusted, self.substitute].contains(&Some(sentinel.deployment));
+                return self.trusted == Some(sentinel.deployment);
             }
             PeerReport::RoundTrip(took) => {
                 sentinel.round_trip = *took;
@@ -290,12 +296,9 @@ impl View {
 
     /// The warning for a Sentinel that has been unreachable for some time.
     pub fn unreachable_warning(&self, id: SentinelId) -> Option<Notice> {
-        let downtime = self
-            .sentinels
-            .get(&id)?
-            .downtime
-            .as_ref()
-            .filter(|downtime| downtime.is_reportable && !self.is_foreign(id))?;
+        let sentinel =
+            self.sentinels.get(&id).filter(|it| it.is_vacant() || !self.is_foreign(id))?;
+        let downtime = sentinel.downtime.as_ref().filter(|downtime| downtime.is_reportable)?;
         let (up, all) = self.reachable_count();
         let message = format!("{}; {up} of {all} Sentinels answer", downtime.error);
         Some(if up * 2 > all {
@@ -365,7 +368,7 @@ impl View {
     /// known by the address that others list, so the total counts run ids.
     fn reachable_count(&self) -> (usize, usize) {
         let up = self.reachable().count();
-        let seeds = self.trusted_sentinels().filter(|sentinel| sentinel.is_seed).count();
+        let seeds = self.seeds().filter(|it| it.is_vacant() || self.trusts(it)).count();
         let known: HashSet<_> =
             self.trusted_sentinels().filter_map(|sentinel| sentinel.run_id.as_ref()).collect();
         (up, up.max(seeds).max(known.len()))

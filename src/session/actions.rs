@@ -53,6 +53,8 @@ pub enum Action {
     Cause(String),
     /// Pass the kind of the outage to the dispatcher.
     Outage(Outage),
+    /// Tell the Sentinels' shared view that a search has found no node.
+    Unserved,
     /// Send a notice to the application.
     Notify(Notice),
     /// Reject all commands and end the session.

@@ -7,7 +7,7 @@
 
 use super::{Sentinel, View};
 use crate::outbox::Notice;
-use crate::sentinel::SentinelId;
+use crate::sentinel::{PeerReport, SentinelId};
 use crate::time::{Millis, timeout_with_rtt};
 use std::cmp::Reverse;
 
@@ -48,7 +48,8 @@ impl View {
     pub(super) fn merge(&mut self, one: usize, other: usize) {
         let (kept, replaced) = (one.min(other), one.max(other));
         let numbers = self.sentinels.values_mut().map(|sentinel| &mut sentinel.deployment);
-        for number in numbers.chain(&mut self.trusted).chain(&mut self.substitute) {
+        let predecessor = self.predecessor.as_mut().map(|it| &mut it.deployment);
+        for number in numbers.chain(&mut self.trusted).chain(predecessor) {
             if *number == replaced {
                 *number = kept;
             }
@@ -83,7 +84,7 @@ impl View {
     }
 
     /// Chooses the trusted deployment. Returns true if the choice has changed.
-    pub(super) fn choose_deployment(&mut self, now: Millis, has_client_failed: bool) -> bool {
+    pub(super) fn choose_deployment(&mut self, now: Millis, report: &PeerReport) -> bool {
         let is_member = |sentinel: &Sentinel| self.trusted == Some(sentinel.deployment);
         if self.sentinels.values().all(is_member) && !self.has_replacements() {
             return false;
@@ -93,8 +94,8 @@ impl View {
             self.merge(one, other);
         }
 
-        if self.has_replacements() || self.substitute.is_some() {
-            return self.review_replacements(now, has_client_failed);
+        if self.has_replacements() {
+            return self.review_replacements(now, report);
         }
 
         let candidates = self.seeds().filter(|seed| seed.has_reported_master());
@@ -142,8 +143,7 @@ impl View {
 
     /// A Sentinel that reports no master cannot mislead the client, so it is trusted, too.
     pub(super) fn trusts(&self, sentinel: &Sentinel) -> bool {
-        !sentinel.has_reported_master()
-            || [self.trusted, self.substitute].contains(&Some(sentinel.deployment))
+        !sentinel.has_reported_master() || self.trusted == Some(sentinel.deployment)
     }
 
     /// True if the Sentinel belongs to another deployment than the trusted one.
@@ -153,10 +153,10 @@ impl View {
 
     /// A warning for each configured Sentinel that has turned out to be foreign since the view `before`.
     pub fn foreign_warnings(&self, before: &Self) -> impl Iterator<Item = Notice> {
-        // The choice may still change until a client has connected, and a replacement may still join.
+        // The choice may still change until a client has connected.
         let is_certain = |view: &Self, id| {
-            let replacement = view.sentinels.get(&id).and_then(|it| it.replacement);
-            view.is_in_use && view.is_foreign(id) && replacement.is_none_or(|it| it.is_settled)
+            let may_count = view.sentinels.get(&id).is_some_and(|it| view.may_count_later(it));
+            view.is_in_use && view.is_foreign(id) && !may_count
         };
         self.sentinels.iter().filter_map(move |(&id, sentinel)| {
             if !sentinel.is_seed || !is_certain(self, id) || is_certain(before, id) {

@@ -1,35 +1,39 @@
 //! A new run id is a new Sentinel. It may belong to another deployment that has got a retired Sentinel's address.
 //!
 //! So it starts as a deployment of its own, and normally joins the trusted one at once (`deployment.rs`), because it
-//! reports one of its nodes or is listed there. Otherwise it is a *replacement*.
-//!
-//! Replacements become a *substitute*, which is trusted too, if they answer at more configured addresses than the
-//! trusted Sentinels. In addition, a client must have failed to use its master, or most addresses must have changed
-//! and no trusted Sentinel answer. A substitute stays until the trusted Sentinels answer at as many addresses.
+//! reports one of its nodes or is listed there. Otherwise it is a *replacement*, and is ignored until its deployment
+//! takes over. [`View::may_take_over`] is that rule. Only one deployment is trusted at a time.
 
 use super::{Sentinel, View};
-use crate::sentinel::SentinelId;
+use crate::sentinel::{Answer, MasterState, PeerReport, SentinelId};
 use crate::time::Millis;
+use std::cmp::Ordering;
 
 /// The others list a new Sentinel within this time, and a silent one has had another attempt to connect.
 const SETTLE_MS: Millis = 10_000;
 
 #[derive(Debug, Clone, Copy)]
 pub struct Replacement {
-    connected_at: Millis,
-    /// It has been connected for [`SETTLE_MS`] without joining the trusted deployment.
-    pub is_settled: bool,
+    since: Millis,
+    /// It has been outside the trusted deployment for [`SETTLE_MS`] since it last connected.
+    is_settled: bool,
 }
 
 impl Replacement {
-    pub fn connected_at(now: Millis) -> Self {
-        Self { connected_at: now, is_settled: false }
+    fn since(now: Millis) -> Self {
+        Self { since: now, is_settled: false }
     }
 }
 
+#[derive(Debug, Clone, Copy)]
+pub struct Predecessor {
+    pub deployment: usize,
+    was_interim: bool,
+}
+
 impl Sentinel {
-    fn names_node(&self) -> bool {
-        self.answer.as_ref().is_some_and(|answer| answer.node.is_some())
+    fn answer_with_node(&self) -> Option<&Answer> {
+        self.answer.as_ref().filter(|answer| answer.node.is_some())
     }
 }
 
@@ -37,7 +41,10 @@ impl View {
     /// Forgets the Sentinel at this address if another process has answered there.
     pub(super) fn note_run_id(&mut self, now: Millis, id: SentinelId, run_id: &str) {
         let numbers = self.sentinels.values().map(|it| it.deployment).chain(self.trusted);
-        let unused = numbers.chain(self.substitute).max().map_or(0, |highest| highest + 1);
+        let unused = numbers
+            .chain(self.predecessor.map(|it| it.deployment))
+            .max()
+            .map_or(0, |highest| highest + 1);
         let Some(old) = self.sentinels.get_mut(&id) else { return };
 
         let mut is_replacement = old.replacement.is_some();
@@ -58,27 +65,26 @@ impl View {
             };
         }
         old.run_id = Some(run_id.to_owned());
-        old.replacement = is_replacement.then(|| Replacement::connected_at(now));
+        old.replacement = is_replacement.then(|| Replacement::since(now));
     }
 
     pub(super) fn has_replacements(&self) -> bool {
         self.sentinels.values().any(|sentinel| sentinel.replacement.is_some())
     }
 
-    /// Chooses the substitute anew. Returns true if the clients have to learn of a change.
-    pub(super) fn review_replacements(&mut self, now: Millis, has_client_failed: bool) -> bool {
+    /// Chooses the trusted deployment anew after `report`. Returns true if the clients have to learn of a change.
+    pub(super) fn review_replacements(&mut self, now: Millis, report: &PeerReport) -> bool {
         let mut has_changed = false;
         for replacement in self.sentinels.values_mut().filter_map(|it| it.replacement.as_mut()) {
-            let is_settled = now >= replacement.connected_at + SETTLE_MS;
+            let is_settled = now >= replacement.since + SETTLE_MS;
             has_changed |= std::mem::replace(&mut replacement.is_settled, is_settled) != is_settled;
         }
 
-        self.merge_with_predecessors();
-        let substitute = self.choose_substitute(has_client_failed);
-        has_changed |= std::mem::replace(&mut self.substitute, substitute) != substitute;
-        if substitute.is_some() && self.members().next().is_none() {
-            self.trusted = self.substitute.take();
+        self.merge_replacements();
+        if let Some(successor) = self.choose_successor(report) {
+            self.hand_over(now, successor);
         }
+        self.is_interim &= !self.trusted.is_some_and(|it| self.has_most_addresses(it));
 
         for sentinel in self.sentinels.values_mut() {
             let has_joined = self.trusted == Some(sentinel.deployment);
@@ -87,180 +93,136 @@ impl View {
         has_changed
     }
 
-    /// If all Sentinels were replaced at once, only their predecessors' nodes show that the deployment is the same.
-    fn merge_with_predecessors(&mut self) {
-        let continues = |it: &&Sentinel| {
-            it.replacement.is_some() && it.nodes.iter().any(|node| it.former_nodes.contains(node))
+    /// Lets replacements join for the two reasons that apply only to them.
+    fn merge_replacements(&mut self) {
+        let Some(trusted) = self.trusted else { return };
+        let is_unanswered = self.answers_of(trusted).next().is_none();
+
+        // If all Sentinels were replaced at once, only their former nodes show that the deployment is the same.
+        let continues = |it: &Sentinel| {
+            is_unanswered && it.nodes.iter().any(|node| it.former_nodes.contains(node))
         };
-        let successor = self.sentinels.values().find(continues).map(|it| it.deployment);
-        if let Some((successor, trusted)) = successor.zip(self.trusted)
-            && !self.members().any(Sentinel::names_node)
-        {
-            self.merge(successor, trusted);
+        // Without `SENTINEL MASTER`, a Sentinel has no epoch either, so it moves the client only in a majority.
+        let hides_state =
+            |it: &Sentinel| it.answer.as_ref().is_some_and(|it| it.master == MasterState::Hidden);
+
+        let mut replacements = self.sentinels.values().filter(|it| it.replacement.is_some());
+        if let Some(joining) = replacements.find(|it| continues(it) || hides_state(it)) {
+            self.merge(joining.deployment, trusted);
         }
     }
 
-    fn members(&self) -> impl Iterator<Item = &Sentinel> {
-        self.sentinels.values().filter(|sentinel| self.trusted == Some(sentinel.deployment))
+    fn choose_successor(&self, report: &PeerReport) -> Option<usize> {
+        let trusted = self.trusted?;
+        let is_candidate = |it: &&Sentinel| {
+            it.replacement.is_some()
+                && it.deployment != trusted
+                && it.answer_with_node().is_some()
+                && (it.is_seed || self.is_predecessor(it.deployment))
+        };
+        let candidates = self.sentinels.values().filter(is_candidate).map(|it| it.deployment);
+        candidates
+            .filter(|&candidate| self.may_take_over(candidate, trusted, report))
+            .max_by_key(|&it| (self.has_working_master(it), self.count_addresses(it)))
+    }
+
+    /// Whether the deployment `candidate` replaces the trusted one.
+    fn may_take_over(&self, candidate: usize, trusted: usize, report: &PeerReport) -> bool {
+        let works = self.has_working_master(candidate);
+        let is_predecessor = self.is_predecessor(candidate);
+        let has_most_addresses = self.has_most_addresses(candidate);
+        let epochs = self.compare_epochs(candidate, trusted);
+
+        // The client leaves a working master only for a deployment that a new process would choose over a minority, or
+        // to return to one that has failed over meanwhile.
+        if works && ((self.is_interim && has_most_addresses) || (is_predecessor && epochs.is_gt()))
+        {
+            return true;
+        }
+
+        let is_unanswered = self.answers_of(trusted).next().is_none();
+        if !works && (is_predecessor || !is_unanswered) {
+            return false;
+        }
+
+        let has_client_failed = matches!(report, PeerReport::Reached(false) | PeerReport::Unserved);
+        let is_lost = matches!(report, PeerReport::Unserved)
+            && self.answers_of(trusted).all(|it| it.master == MasterState::Lost);
+        if has_most_addresses {
+            return is_unanswered || is_lost || (has_client_failed && epochs.is_ge());
+        }
+
+        // A minority waits while the trusted Sentinels may still replace their master. After a partition, it may also
+        // simply be the first that answers.
+        let is_silent =
+            |it: &Sentinel| it.downtime.as_ref().is_some_and(|it| it.error.is_unanswered());
+        let is_settled = |it: &Sentinel| it.replacement.is_some_and(|it| it.is_settled);
+        let has_waited =
+            self.members(candidate).any(is_settled) || !self.members(trusted).any(is_silent);
+        has_waited && epochs.is_ge() && (is_lost || (has_client_failed && is_unanswered))
+    }
+
+    fn hand_over(&mut self, now: Millis, successor: usize) {
+        for sentinel in self.sentinels.values_mut() {
+            sentinel.former_nodes.clear();
+            if self.trusted == Some(sentinel.deployment) {
+                sentinel.replacement = Some(Replacement::since(now));
+            }
+        }
+
+        let was_interim = self.is_interim;
+        let resumed = self.predecessor.filter(|it| it.deployment == successor);
+        let is_return = resumed.is_some() || (was_interim && self.has_most_addresses(successor));
+
+        let left = self.trusted.replace(successor).filter(|_| !is_return);
+        self.predecessor = left.map(|deployment| Predecessor { deployment, was_interim });
+        self.is_interim = resumed.is_none_or(|it| it.was_interim);
+    }
+
+    fn is_predecessor(&self, deployment: usize) -> bool {
+        self.predecessor.is_some_and(|it| it.deployment == deployment)
+    }
+
+    /// True if the client may yet use this Sentinel, so that nobody should be told to remove it.
+    pub(super) fn may_count_later(&self, sentinel: &Sentinel) -> bool {
+        sentinel.replacement.is_some_and(|replacement| {
+            !replacement.is_settled
+                || !sentinel.is_up()
+                || (self.is_interim && self.is_predecessor(sentinel.deployment))
+                || !self.trusted.is_some_and(|it| self.has_working_master(it))
+        })
+    }
+
+    fn members(&self, deployment: usize) -> impl Iterator<Item = &Sentinel> {
+        self.sentinels.values().filter(move |sentinel| sentinel.deployment == deployment)
+    }
+
+    fn answers_of(&self, deployment: usize) -> impl Iterator<Item = &Answer> {
+        self.members(deployment).filter_map(Sentinel::answer_with_node)
+    }
+
+    fn has_working_master(&self, deployment: usize) -> bool {
+        self.answers_of(deployment).any(|answer| answer.master == MasterState::Working)
     }
 
     /// The number of configured addresses at which this deployment answers.
-    fn votes_of(&self, deployment: Option<usize>) -> usize {
-        self.seeds().filter(|it| Some(it.deployment) == deployment && it.names_node()).count()
+    fn count_addresses(&self, deployment: usize) -> usize {
+        self.members(deployment).filter(|it| it.is_seed && it.answer_with_node().is_some()).count()
     }
 
-    fn choose_substitute(&self, has_client_failed: bool) -> Option<usize> {
-        let opposing = self.votes_of(self.trusted);
-        let is_replacement =
-            |it: &&Sentinel| it.replacement.is_some() && self.trusted != Some(it.deployment);
-        let current = self.substitute.filter(|&deployment| {
-            let exists = self
-                .sentinels
-                .values()
-                .filter(is_replacement)
-                .any(|it| it.deployment == deployment);
-            exists && (opposing == 0 || self.votes_of(Some(deployment)) > opposing)
-        });
-
-        let candidates = self.seeds().filter(is_replacement);
-        let Some(best) = candidates.max_by_key(|it| self.votes_of(Some(it.deployment))) else {
-            return current;
-        };
-        let votes = self.votes_of(Some(best.deployment));
-
-        // After a partition, a Sentinel of another deployment may simply be the first that answers.
-        let is_silent =
-            |it: &Sentinel| it.downtime.as_ref().is_some_and(|it| it.error.is_unanswered());
-        let has_waited =
-            best.replacement.is_some_and(|it| it.is_settled) || !self.members().any(is_silent);
+    /// Whether this deployment answers at most of the configured addresses that have ever answered.
+    fn has_most_addresses(&self, deployment: usize) -> bool {
         let ever_answered =
             self.seeds().filter(|it| it.has_reported_master() || it.replacement.is_some());
-        let has_most_addresses =
-            votes * 2 > ever_answered.count() && !self.members().any(Sentinel::names_node);
+        self.count_addresses(deployment) * 2 > ever_answered.count()
+    }
 
-        let has_reason = has_most_addresses || (has_client_failed && has_waited);
-        let is_better = votes > opposing.max(self.votes_of(current));
-        if is_better && has_reason { Some(best.deployment) } else { current }
+    /// Compares the highest epochs that two deployments report. They count as equal if one is unknown.
+    fn compare_epochs(&self, one: usize, other: usize) -> Ordering {
+        let epoch = |deployment| self.answers_of(deployment).filter_map(|it| it.epoch).max();
+        epoch(one).zip(epoch(other)).map_or(Ordering::Equal, |(one, other)| one.cmp(&other))
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::error::Error;
-    use crate::sentinel::{Listed, PeerReport};
-    use crate::tests::support::{
-        known_as, knows, node, refused, reporting, sentinel, three_sentinels,
-    };
-
-    /// A client uses node 1, which three Sentinels report.
-    fn using_node_1(mut view: View) -> View {
-        for id in 0..3 {
-            view.apply(0, id, &known_as(format!("old-{id}")).into());
-            view.apply(0, id, &reporting(node(1), 5).into());
-        }
-        view.apply(0, 0, &PeerReport::Reached(true));
-        view
-    }
-
-    fn replace(view: &mut View, id: SentinelId, master: usize) {
-        view.apply(0, id, &refused().into());
-        view.apply(0, id, &known_as(format!("new-{id}")).into());
-        view.apply(0, id, &knows(&[]));
-        view.apply(0, id, &reporting(node(master), 9).into());
-    }
-
-    #[test]
-    fn a_new_sentinel_joins_if_it_reports_a_known_node_or_is_listed_with_its_run_id() {
-        let mut view = using_node_1(three_sentinels());
-        replace(&mut view, 1, 1);
-        replace(&mut view, 2, 7);
-        assert_eq!([1, 2].map(|id| view.is_foreign(id)), [false, true]);
-
-        for (run_id, is_foreign) in [("old-2", true), ("new-2", false)] {
-            let listed =
-                Listed { address: sentinel(2), run_id: Some(run_id.into()), is_down: false };
-            view.apply(0, 0, &PeerReport::Directory(vec![listed]));
-            assert_eq!(view.is_foreign(2), is_foreign);
-        }
-    }
-
-    #[test]
-    fn a_single_replacement_counts_only_while_nothing_else_works() {
-        let mut view = using_node_1(three_sentinels());
-        replace(&mut view, 2, 7);
-        view.apply(0, 0, &Error::timed_out("the answer").into());
-        view.apply(0, 0, &PeerReport::Unserved);
-        assert!(view.is_foreign(2), "one known Sentinel answers");
-        view.apply(0, 1, &refused().into());
-        view.apply(0, 0, &PeerReport::Unserved);
-        assert!(view.is_foreign(2), "a silent one may be about to answer");
-        view.apply(SETTLE_MS, 0, &PeerReport::Tick);
-        assert!(view.is_foreign(2), "the master may still work");
-
-        view.apply(SETTLE_MS, 0, &PeerReport::Unserved);
-        view.apply(SETTLE_MS, 0, &PeerReport::Reached(true));
-        assert!(!view.is_foreign(2));
-        view.apply(SETTLE_MS, 0, &reporting(node(1), 5).into());
-        assert!(view.is_foreign(2));
-    }
-
-    #[test]
-    fn discovered_sentinels_keep_the_client_only_while_their_master_works() {
-        let mut view = View::new(&[sentinel(0)], true);
-        view.apply(0, 0, &knows(&[1, 2]));
-        let mut view = using_node_1(view);
-        replace(&mut view, 0, 7);
-        assert!(view.is_foreign(0));
-        view.apply(0, 0, &PeerReport::Unserved);
-        assert!(!view.is_foreign(0));
-    }
-
-    #[test]
-    fn a_substitute_stays_when_its_only_configured_sentinel_fails() {
-        let mut view = using_node_1(three_sentinels());
-        (0..2).for_each(|id| _ = view.apply(0, id, &refused().into()));
-        replace(&mut view, 2, 7);
-        view.apply(0, 0, &PeerReport::Unserved);
-        view.apply(0, 2, &knows(&[3]));
-        view.apply(0, 3, &reporting(node(7), 9).into());
-
-        view.apply(0, 2, &refused().into());
-        assert_eq!(view.named(), Some(&node(7)));
-    }
-
-    #[test]
-    fn the_only_sentinel_that_ever_answered_may_be_replaced() {
-        for master in [1, 7] {
-            let mut view = View::new(&[0, 1].map(sentinel), true);
-            view.apply(0, 1, &refused().into());
-            view.apply(0, 0, &known_as("old").into());
-            view.apply(0, 0, &reporting(node(1), 5).into());
-            view.apply(0, 0, &PeerReport::Reached(true));
-            replace(&mut view, 0, master);
-            assert_eq!(view.named(), Some(&node(master)));
-        }
-    }
-
-    #[test]
-    fn the_first_of_several_new_sentinels_joins_if_it_reports_the_node_of_its_predecessor() {
-        let mut view = using_node_1(three_sentinels());
-        (1..3).for_each(|id| _ = view.apply(0, id, &known_as(format!("new-{id}")).into()));
-        replace(&mut view, 0, 1);
-        assert!(!view.is_foreign(0));
-    }
-
-    #[test]
-    fn replacements_of_most_sentinels_count_once_no_known_one_answers_or_its_master_is_gone() {
-        for report in [refused().into(), PeerReport::Reached(false)] {
-            let mut view = using_node_1(three_sentinels());
-            (1..3).for_each(|id| replace(&mut view, id, 7));
-            assert!(view.is_foreign(1));
-            view.apply(0, 0, &report);
-            assert!(view.majority_of_all_reports(&node(7)));
-
-            replace(&mut view, 0, 7);
-            assert!(view.all_report(&node(7)) && !view.has_replacements());
-        }
-    }
-}
+mod tests;

@@ -189,10 +189,8 @@ impl Driver {
             Action::Cause(cause) => {
                 self.client.direct(Directive::Cause(cause));
             }
-            Action::Outage(outage) => {
-                self.sentinels.iter().for_each(Subscription::unserved);
-                self.client.direct(Directive::Outage(outage));
-            }
+            Action::Outage(outage) => self.client.direct(Directive::Outage(outage)),
+            Action::Unserved => self.sentinels.iter().for_each(Subscription::unserved),
             Action::Notify(Notice::Failover(report)) => {
                 self.reports.failover = Some(report);
                 self.report();

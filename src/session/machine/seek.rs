@@ -64,6 +64,7 @@ impl Machine {
         let extra_delay = if error.is_wrong_role() { WRONG_ROLE_DELAY_MS } else { 0 };
         self.actions.push(Action::Cause(error.brief()));
         self.actions.push(Action::Outage(Outage::of(&error)));
+        self.actions.push(Action::Unserved);
 
         if error.is_auth() {
             let codes = FailureCodes { unsent: failure::AUTH, sent: failure::AUTH_SENT };

@@ -86,8 +86,8 @@ impl World<'_> {
             Action::FailoverStatus(status) => self.client.direct(Directive::Failover(status)),
             Action::Abandon(_) => self.client.direct(Directive::Abandon),
             Action::Gate(gate) => self.client.direct(Directive::Gate(gate)),
+            Action::Unserved => self.report_to_view(PeerReport::Unserved),
             Action::Outage(outage) => {
-                self.report_to_view(PeerReport::Unserved);
                 self.outage = outage;
                 self.client.direct(Directive::Outage(outage));
             }

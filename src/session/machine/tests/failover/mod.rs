@@ -54,6 +54,8 @@ struct Setup {
     has_sentinels: bool,
     /// `min-replicas-to-write` is 1.
     needs_replica: bool,
+    /// `down-after-milliseconds`.
+    down_after: Millis,
     /// `repl-diskless-sync-delay`.
     sync_delay: Millis,
     /// Half a round trip.

@@ -122,6 +122,7 @@ impl<'a> Schedule<'a> {
 
         let setup = Setup {
             has_sentinels: true,
+            down_after: 3_000,
             needs_replica,
             sync_delay: 0,
             latency: rng.below(150) * rng.below(2),

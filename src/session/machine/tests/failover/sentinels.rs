@@ -2,13 +2,15 @@
 
 use super::{FOREIGN, Process, World};
 use crate::error::Error;
-use crate::sentinel::{Answer, Leading, Listed, PeerReport, SentinelEvent};
+use crate::sentinel::{Answer, Leading, Listed, MasterState, PeerReport, SentinelEvent};
 use crate::tests::support::{known_as, node, refused, reporting, reports, sentinel};
 use crate::time::Millis;
 
 /// The client passes over a silent Sentinel after this time.
 const REPLY_TIMEOUT_MS: Millis = 400;
 const POLLS_PER_LISTING: u64 = 10;
+/// A master counts as lost this long after `down-after-milliseconds`.
+const LOST_AFTER_MS: Millis = 10_000;
 
 #[derive(Debug, Default)]
 pub struct Sentinel {
@@ -28,6 +30,8 @@ pub struct Sentinel {
     /// The number of polls on the client's connection, if there is one.
     pub polls: Option<u64>,
     pub connected_at: Millis,
+    /// When it last reached its master, as far as the client's polls show.
+    reached_master_at: Millis,
     /// When its last reply arrives.
     answered: Millis,
 }
@@ -86,6 +90,18 @@ impl World<'_> {
         self.schedule_at(at, reports(id, report));
     }
 
+    fn master_state(&mut self, id: usize) -> MasterState {
+        let sentinel = &mut self.sentinels[id];
+        if self.nodes[sentinel.master].is_up() {
+            sentinel.reached_master_at = self.now;
+            MasterState::Working
+        } else if self.now < sentinel.reached_master_at + self.setup.down_after + LOST_AFTER_MS {
+            MasterState::Failing
+        } else {
+            MasterState::Lost
+        }
+    }
+
     /// The result of a poll, in the order in which the client reports it.
     fn reports_of(&mut self, id: usize) -> Vec<PeerReport> {
         let polls = self.sentinels[id].polls.unwrap_or(0);
@@ -93,6 +109,7 @@ impl World<'_> {
         if polls == 0 {
             self.sentinels[id].connected_at = self.now;
         }
+        let master = self.master_state(id);
         let it = &self.sentinels[id];
 
         let listed = |&(id, run_id): &(usize, usize)| Listed {
@@ -103,6 +120,7 @@ impl World<'_> {
         let directory = || PeerReport::Directory(it.peers.iter().map(listed).collect());
 
         let mut answer = Answer {
+            master,
             leading: Some(if it.is_leading { Leading::Failover } else { Leading::Nothing }),
             step: it.step.clone().filter(|_| it.is_leading),
             ..reporting(node(it.master), it.epoch)

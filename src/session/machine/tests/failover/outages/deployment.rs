@@ -16,7 +16,7 @@ const CORRECTION_DELAY_MS: Millis = 8_000;
 
 #[derive(Debug, Clone, Copy)]
 pub struct Timeouts {
-    down_after: Millis,
+    pub down_after: Millis,
     failover: Millis,
 }
 

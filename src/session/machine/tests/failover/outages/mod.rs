@@ -55,8 +55,10 @@ impl<'a> Schedule<'a> {
         let mut rng = Rng::new(seed);
         let has_sentinels = rng.below(8) > 0;
         let has_defaults = rng.below(2) == 0;
+        let timeouts = if has_defaults { Timeouts::DEFAULTS } else { Timeouts::OF_SETUP };
         let setup = Setup {
             has_sentinels,
+            down_after: timeouts.down_after,
             needs_replica: has_sentinels && rng.below(2) == 0,
             sync_delay: if has_defaults { 5_000 } else { 1_000 },
             latency: [0, 0, 5, 50][rng.index(4)],
@@ -67,7 +69,7 @@ impl<'a> Schedule<'a> {
         Self {
             max_gap: [60_000, 200_000, 600_000][rng.index(3)],
             world: World::new(rng, setup, runtime),
-            timeouts: if has_defaults { Timeouts::DEFAULTS } else { Timeouts::OF_SETUP },
+            timeouts,
             master: 0,
             promoted_at: 0,
             has_gone_back: false,
