@@ -28,6 +28,8 @@ const PEER_LOAD = { writers: 2 };
 const TAIL_MS = 1_300;
 /** How long commands get to settle after the load stops. */
 const SETTLE_MS = { native: 16_500, other: 1_500 };
+/** How long the apps get to report lost writes after the Sentinels have agreed on the final master. */
+const REPORT_MS = 5_000;
 
 /** Each Sentinel voted for itself, so the failover that was to be measured did not take place. */
 class SplitVote extends Error {}
@@ -79,6 +81,18 @@ function firstWrite({ promotions, faultAt }, { entries }, final, { reference, fi
 }
 
 /**
+ * A second failover can end after the load has stopped. The ledgers then lack its reports.
+ * @param {import('./workload').Workload[]} workloads
+ * @param {number} lost the number of writes that the final master lacks
+ * @returns {Promise<import('./types').ClientEvent[]>} the events of all apps
+ */
+async function eventsOnceReported(workloads, lost) {
+  const read = async () => (await Promise.all(workloads.map((workload) => workload.ask('events')))).flat();
+  await until(async () => reported(await read(), 'abandoned') >= lost, REPORT_MS, 100);
+  return read();
+}
+
+/**
  * @param {FaultContext} context
  * @param {import('./types').Injected} injected
  * @returns {Promise<Outcome>}
@@ -98,6 +112,8 @@ async function evaluate(context, injected) {
   const shared = checkSharedKeys(ledger.entries, await readSharedKeys(final));
   const lost = own.lost + shared.lost;
   const perSecond = ledgers.reduce((sum, each) => sum + writeRate(each), 0);
+
+  if (context.client === 'native') ledger.events = await eventsOnceReported(workloads, lost);
   const abandoned = reported(ledger.events, 'abandoned');
   return {
     ...own,
