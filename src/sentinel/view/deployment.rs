@@ -67,8 +67,12 @@ impl View {
         self.sentinels.values().filter(|sentinel| sentinel.is_seed)
     }
 
-    fn seeds_of(&self, deployment: usize) -> impl Iterator<Item = &Sentinel> {
-        self.seeds().filter(move |seed| seed.deployment == deployment)
+    pub(super) fn members(&self, deployment: usize) -> impl Iterator<Item = &Sentinel> {
+        self.sentinels.values().filter(move |sentinel| sentinel.deployment == deployment)
+    }
+
+    pub(super) fn seeds_of(&self, deployment: usize) -> impl Iterator<Item = &Sentinel> {
+        self.members(deployment).filter(|sentinel| sentinel.is_seed)
     }
 
     fn rank(&self, seed: &Sentinel) -> Rank {
@@ -118,7 +122,7 @@ impl View {
     }
 
     fn minority_wait(&self, seed: &Sentinel) -> Millis {
-        let members = self.sentinels.values().filter(|it| it.deployment == seed.deployment).count();
+        let members = self.members(seed.deployment).count();
         let is_small = seed.knows_others.is_some() && members < self.seeds().count();
         timeout_with_rtt(
             if is_small { SMALL_DEPLOYMENT_WAIT_MS } else { MINORITY_WAIT_MS },

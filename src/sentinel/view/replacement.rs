@@ -96,7 +96,7 @@ impl View {
     /// Lets replacements join for the two reasons that apply only to them.
     fn merge_replacements(&mut self) {
         let Some(trusted) = self.trusted else { return };
-        let is_unanswered = self.answers_of(trusted).next().is_none();
+        let is_unanswered = !self.is_answering(trusted);
 
         // If all Sentinels were replaced at once, only their former nodes show that the deployment is the same.
         let continues = |it: &Sentinel| {
@@ -140,7 +140,7 @@ impl View {
             return true;
         }
 
-        let is_unanswered = self.answers_of(trusted).next().is_none();
+        let is_unanswered = !self.is_answering(trusted);
         if !works && (is_predecessor || !is_unanswered) {
             return false;
         }
@@ -193,12 +193,12 @@ impl View {
         })
     }
 
-    fn members(&self, deployment: usize) -> impl Iterator<Item = &Sentinel> {
-        self.sentinels.values().filter(move |sentinel| sentinel.deployment == deployment)
-    }
-
     fn answers_of(&self, deployment: usize) -> impl Iterator<Item = &Answer> {
         self.members(deployment).filter_map(Sentinel::answer_with_node)
+    }
+
+    fn is_answering(&self, deployment: usize) -> bool {
+        self.answers_of(deployment).next().is_some()
     }
 
     fn has_working_master(&self, deployment: usize) -> bool {
@@ -207,7 +207,7 @@ impl View {
 
     /// The number of configured addresses at which this deployment answers.
     fn count_addresses(&self, deployment: usize) -> usize {
-        self.members(deployment).filter(|it| it.is_seed && it.answer_with_node().is_some()).count()
+        self.seeds_of(deployment).filter_map(Sentinel::answer_with_node).count()
     }
 
     /// Whether this deployment answers at most of the configured addresses that have ever answered.
