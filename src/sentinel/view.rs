@@ -387,8 +387,8 @@ impl View {
 
     /// True if a majority of all known Sentinels report this node. Unreachable ones count against it.
     pub fn majority_of_all_reports(&self, node: &Address) -> bool {
-        self.reachable().filter(|sentinel| sentinel.reports(node)).count() * 2
-            > self.reachable_count().1
+        let votes = self.reachable().filter(|sentinel| sentinel.reports(node)).count();
+        votes * 2 > self.reachable_count().1 && !self.is_trusted_outnumbered()
     }
 
     /// True if every reachable Sentinel has replied with an epoch below this one.

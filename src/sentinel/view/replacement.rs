@@ -149,7 +149,8 @@ impl View {
         let is_lost = matches!(report, PeerReport::Unserved)
             && self.answers_of(trusted).all(|it| it.master == MasterState::Lost);
         if has_most_addresses {
-            return is_unanswered || is_lost || (has_client_failed && epochs.is_ge());
+            let is_gone = is_unanswered && !self.is_outnumbered(candidate, trusted);
+            return is_gone || is_lost || (has_client_failed && epochs.is_ge());
         }
 
         // A minority waits while the trusted Sentinels may still replace their master. After a partition, it may also
@@ -181,6 +182,20 @@ impl View {
 
     fn is_predecessor(&self, deployment: usize) -> bool {
         self.predecessor.is_some_and(|it| it.deployment == deployment)
+    }
+
+    /// True if `one` is a single Sentinel that lists no others, and the client still knows Sentinels of `other`.
+    ///
+    /// Such a Sentinel is no majority, even at the only configured address: the others may just be restarting.
+    fn is_outnumbered(&self, one: usize, other: usize) -> bool {
+        let is_single = self.members(one).map(|it| it.knows_others).eq([Some(false)]);
+        is_single && self.members(other).any(Sentinel::has_reported_master)
+    }
+
+    /// True if the trusted deployment is outnumbered by the one that it has taken over from.
+    pub(super) fn is_trusted_outnumbered(&self) -> bool {
+        let deployments = self.trusted.zip(self.predecessor);
+        deployments.is_some_and(|(trusted, former)| self.is_outnumbered(trusted, former.deployment))
     }
 
     /// True if the client may yet use this Sentinel, so that nobody should be told to remove it.

@@ -151,6 +151,48 @@ fn discovered_sentinels_keep_the_client_while_their_master_works_or_their_epoch_
     assert!(view.all_report(&node(2)));
 }
 
+/// Tries every sequence of four steps. Without a majority, the client keeps a master that works.
+#[test]
+fn a_single_stranger_at_the_only_address_is_no_majority_and_counts_only_after_a_failure() {
+    let own = || PeerReport::from(reporting(node(1), OLD_EPOCH));
+    let steps: [(SentinelId, PeerReport); 6] = [
+        (1, own()),
+        (2, own()),
+        (1, refused().into()),
+        (2, refused().into()),
+        (0, PeerReport::Unserved),
+        (0, PeerReport::Reached(false)),
+    ];
+
+    for master in [MasterState::Working, MasterState::Lost] {
+        for sequence in 0..steps.len().pow(4) {
+            let mut view = using_discovered();
+            restart_as(&mut view, 0, "stranger", reporting_as(master, 7, OLD_EPOCH));
+
+            let mut has_client_failed = false;
+            for position in 0..4 {
+                let (id, report) = &steps[sequence / steps.len().pow(position) % steps.len()];
+                view.apply(0, *id, report);
+                has_client_failed |= *id == 0;
+
+                assert!(!view.majority_of_all_reports(&node(7)), "sequence {sequence}");
+                assert!(view.is_foreign(0) || has_client_failed, "sequence {sequence}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_new_deployment_at_the_only_address_counts_once_the_discovered_sentinels_are_gone() {
+    for report in [knows(&[3, 4]), PeerReport::Unserved] {
+        let mut view = using_discovered();
+        (1..3).for_each(|id| _ = view.apply(0, id, &Error::timed_out("the answer").into()));
+        replace(&mut view, 0, 7);
+        view.apply(0, 0, &report);
+        assert_eq!(view.named(), Some(&node(7)));
+    }
+}
+
 #[test]
 fn a_lone_replacement_gives_way_to_the_other_sentinels_also_if_they_have_new_run_ids() {
     let mut view = using_lone_replacement();
