@@ -3,8 +3,10 @@
 
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
+const fs = require('node:fs');
 const { test } = require('node:test');
 const { clientFor, proxiesFor, sentinelsFor } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
 
 test('a Sentinel of an old deployment causes one warning and is ignored, even if it is first, nearest or the only one left', async (t) => {
   const [ours, old] = await Promise.all([
@@ -21,6 +23,18 @@ test('a Sentinel of an old deployment causes one warning and is ignored, even if
   const told = [];
   client.on('warning', ({ code, message }) => code === 'REDIS_SENTINEL_STRANGER' && told.push(message));
   assert.equal(await client.get('k'), 'ours');
+
+  const [stranger] = old.sentinels;
+  const statusOf = () => client.health().sentinels[0];
+  stranger.kill();
+  await Promise.all([stranger.exited, pollUntil(() => !statusOf().names)]);
+  fs.writeFileSync(
+    stranger.config,
+    fs.readFileSync(stranger.config, 'utf8').replace(/^sentinel myid .*/m, '')
+  );
+  await stranger.start();
+  await pollUntil(() => statusOf().names);
+
   await Promise.all([once(client, 'warning'), setMode('refuse')]);
   assert.equal(await client.getset('k', 'still'), 'ours');
   assert.equal(told.length, 1);

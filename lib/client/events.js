@@ -10,13 +10,13 @@ const { escapeControlChars } = require('../escape-control-chars');
  */
 const KEEPS_STORES = Number.parseInt(process.versions.node, 10) < 24;
 
+/** Each message with one of these codes is emitted only once, because every new connection would repeat it. */
+const WARN_ONCE = new Set(['REDIS_COMMAND_UNAVAILABLE', 'REDIS_SENTINEL_POLLING', 'REDIS_SENTINEL_STRANGER']);
+
 /** Calls the application's listeners. */
 class ClientEvents {
   #client;
-  /**
-   * These warnings are emitted only once, because every new connection would repeat them.
-   * @type {Set<string>}
-   */
+  /** @type {Set<string>} */
   #warnedOnce = new Set();
   /**
    * The async context in which the client was opened. Listeners run in it.
@@ -80,7 +80,7 @@ class ClientEvents {
    * @param {string} message
    */
   warn(code, message) {
-    if (code === 'REDIS_COMMAND_UNAVAILABLE' || code === 'REDIS_SENTINEL_POLLING') {
+    if (WARN_ONCE.has(code)) {
       if (this.#warnedOnce.has(message)) return;
       this.#warnedOnce.add(message);
     }

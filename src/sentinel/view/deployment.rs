@@ -170,7 +170,7 @@ impl View {
             let master = sentinel.nodes.first()?;
             let message = format!(
                 "Sentinel {address} reports {master} as the master, but belongs to another deployment than the others \
-                and is ignored: remove it from JAMBONES_REDIS_SENTINELS"
+                and is ignored: correct it, or remove it from JAMBONES_REDIS_SENTINELS"
             );
             Some(Notice::Warning("REDIS_SENTINEL_STRANGER", message))
         })
