@@ -257,6 +257,12 @@ describe('the steps of a failover', () => {
     });
   }
 
+  it('the verdict names a chained replica that no Sentinel lists', () => {
+    const findings = runChecks(factsWith(node(1, { followers: ['10.0.0.9:6379'] })));
+    const unchecked = findings.find(({ id }) => id === 'failover-unchecked');
+    assert.match(unchecked?.text ?? '', /the settings of the chained replica 10\.0\.0\.9:6379/);
+  });
+
   it("a planned failover does not need to survive the loss of the master's host", () => {
     for (const change of [quorum(3), sentinelDown(2)])
       assert.equal(exitCode(runChecks(factsWith(change), {})), 1);

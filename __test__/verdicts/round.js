@@ -133,7 +133,13 @@ async function runRound(plan) {
     const report = await examine(env);
     await appointLeader(deployment, plan);
     const truth = await survivesKill(deployment, plan, report.survives ? AT_LAST_MS : NEVER_MS);
-    return { verdict: report.survives, truth, findings: complaints(report) };
+
+    // Doctor names a replica that it has not examined, and its verdict does not cover a defect there.
+    const unchecked = report.findings.find(({ id }) => id === 'failover-unchecked')?.text ?? '';
+    const isUnchecked = (/** @type {RedisServer} */ { host, port }) => unchecked.includes(`${host}:${port}`);
+    const isUncovered =
+      report.survives && !truth && plan.defects.some(({ replica }) => isUnchecked(nodes[replica]));
+    return { verdict: isUncovered ? null : report.survives, truth, findings: complaints(report) };
   } finally {
     await deployment.stop();
   }

@@ -61,6 +61,8 @@ function whyNotRedirected(replica, leader, scene) {
 function followersOf(successor, leader, scene) {
   const seen = replicasSeenBy(leader, scene) ?? [];
   const chained = scene.nodeAt(successor)?.followers ?? [];
+  for (const address of chained.filter((one) => !scene.nodeAt(one)))
+    scene.unchecked.add(`the settings of the chained replica ${address}`);
 
   /** @type {Map<string, string | undefined>} why each replica would not turn to the new master */
   const others = new Map(seen.map((one) => [one.address, whyNotRedirected(one, leader, scene)]));

@@ -69,7 +69,6 @@ const checkOtherRoleChanges = ({ facts, masterNode }) =>
 /**
  * A Sentinel can be given the new names of renamed commands, but does not report them, and uses the same names
  * for all nodes. So a renamed command is doubtful unless an earlier promotion has shown that the names match.
- * match.
  * @param {Scene} scene
  * @returns {Finding[]}
  */
