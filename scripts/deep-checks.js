@@ -3,6 +3,17 @@
 const { BUILD_ENV, TARGET, checkBinding } = require('./binding-check');
 const { fail, readArguments, refuse, run, say, since } = require('./lib');
 
+/** The seeded tests, which take minutes under valgrind. */
+const SKIP_LONG = [
+  'fuzzing',
+  'simulation',
+  'tests::failover',
+  'schedules',
+  'no_schedule',
+  'split_anywhere',
+  'garbage_never'
+].flatMap((name) => ['--skip', name]);
+
 /**
  * Each check has its own target folder, because the compiler flags differ.
  * @type {Record<string, { what: string, execute: () => Promise<boolean> }>} `execute`: whether nothing was found
@@ -26,7 +37,7 @@ const CHECKS = {
   valgrind: {
     what: 'tests of the core under memcheck, except the long randomized ones',
     execute: () =>
-      testCore(['--target-dir', 'target/valgrind', '--lib', '--', '--test-threads=1', ...skip()], {
+      testCore(['--target-dir', 'target/valgrind', '--lib', '--', '--test-threads=1', ...SKIP_LONG], {
         CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_RUNNER:
           'valgrind --error-exitcode=1 --leak-check=full --errors-for-leak-kinds=definite -q'
       })
@@ -42,13 +53,6 @@ async function testCore(args, env) {
     env: { ...process.env, ...env }
   });
   return code === 0;
-}
-
-/** @returns {string[]} flags for tests that take minutes there */
-function skip() {
-  return ['fuzzing', 'simulation', 'schedules', 'no_schedule', 'split_anywhere', 'garbage_never'].flatMap(
-    (name) => ['--skip', name]
-  );
 }
 
 async function main() {
