@@ -81,7 +81,9 @@ describe('redis-native failover, with a delay or a lost pause', () => {
     await deployment.master.cli('ACL', 'SETUSER', 'default', '-client');
     child.kill('SIGCONT');
     await shows(/all Sentinels report/);
-    await deployment.master.cli('ACL', 'SETUSER', 'default', '+client');
+    // The demotion closes the connections of the old master, maybe this one.
+    const allowClient = () => deployment.master.cli('ACL', 'SETUSER', 'default', '+client');
+    await pollUntil(() => allowClient().catch(() => false));
     const { code, text } = await ended;
     assert.match(inOneLine(text), /Acknowledged writes may be lost: .* rejected CLIENT PAUSE/);
     assert.equal(code, 1);
