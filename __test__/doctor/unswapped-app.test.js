@@ -110,7 +110,12 @@ describe('doctor --pid for an app with realtimedb-helpers', { skip }, () => {
   });
 
   for (const [variable, change, text, options] of [
-    ['ENABLE_JAMBONES_REDIS_TLS', () => 'false', /takes any value of ENABLE_JAMBONES_REDIS_TLS for yes/],
+    [
+      'ENABLE_JAMBONES_REDIS_TLS',
+      () => 'false',
+      /takes any value of ENABLE_JAMBONES_REDIS_TLS for yes/,
+      LONG
+    ],
     ['JAMBONES_REDIS_USERNAME', () => '"default"', /cannot use JAMBONES_REDIS_USERNAME as it is written/],
     ['JAMBONES_REDIS_PORT', (port) => `'${port}'`, /cannot use JAMBONES_REDIS_PORT/, LONG],
     ['ENABLE_JAMBONES_REDIS_TLS', () => '""', /takes any value/, LONG]
