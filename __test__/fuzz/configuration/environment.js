@@ -73,6 +73,13 @@ function damage(random, env) {
   if (random.once(64)) env[random.pick(FILES)] = random.pick(PATHS);
 }
 
+/** @param {string} name of a host @returns {string} how a list must spell it */
+function inList(name) {
+  if (name.includes(':')) return `[${name}]`;
+  // At the start of an entry, = would be the rest of a pasted assignment, and # a comment.
+  return /^\w/.test(name) ? name : `redis://${name}`;
+}
+
 /** @param {any} options the parsed options */
 function examine({ host, port, sentinels, name }) {
   if (sentinels === undefined) {
@@ -85,9 +92,7 @@ function examine({ host, port, sentinels, name }) {
     assertHost(sentinel.host);
     assertPort(sentinel.port);
   }
-  const list = sentinels.map(
-    (/** @type {any} */ { host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`
-  );
+  const list = sentinels.map((/** @type {any} */ { host, port }) => `${inList(host)}:${port}`);
   const again = optionsFromEnvironment({ [LIST]: list.join(), JAMBONES_REDIS_SENTINEL_MASTER_NAME: name });
   assert.deepEqual(again.sentinels, sentinels, 'what was read, written and read again, is the same');
 }
