@@ -69,8 +69,9 @@ describe('Sentinels that restart with an old file', { concurrency: true }, () =>
       for (let n = 1; n <= 20; n++) assert.equal(await client.incr('n'), n);
       assert.deepEqual([events, client.health().state], [[], 'ready']);
 
-      const id = await client.client('ID');
-      await Promise.all([nextEvent(client, 'close'), master.cli('CLIENT', 'KILL', 'ID', id)]);
+      // On Redis 6.2, the limited user may not send CLIENT ID.
+      const filter = acl ? ['USER', 'app'] : ['ID', await client.client('ID')];
+      await Promise.all([nextEvent(client, 'close'), master.cli('CLIENT', 'KILL', ...filter)]);
       await client.incr('n');
       assert.equal(await master.cli('GET', 'n'), '21');
     });

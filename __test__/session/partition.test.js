@@ -233,7 +233,7 @@ inOwnNetwork(network, () => {
     });
 
     it('if the ACL denies CLIENT KILL', async (t) => {
-      const users = ['app on >secret ~* +@all -client|kill'];
+      const users = ['app on >secret ~* +@all -client +client|id +client|list'];
       const { server, client } = await connected(t, { users }, { username: 'app', password: 'secret' });
       const { reply, healNew } = await partition(server, client);
       healNew();
