@@ -16,6 +16,7 @@ use crate::sentinel::SentinelEvent::{
 };
 use crate::tests::support::{Rng, node};
 use crate::time::Millis;
+use std::collections::BTreeSet;
 use std::ops::Range;
 use tokio::runtime::Runtime;
 
@@ -77,6 +78,9 @@ struct Schedule<'a> {
     second: Option<(usize, Millis)>,
     /// A connection was lost during a replay, whose writes the client then counts as lost.
     is_replay_cut: bool,
+    /// The writes that were in flight when a connection to the old master was lost. It may have executed them, so the
+    /// client counts them as lost instead of replaying them there.
+    interrupted: BTreeSet<u32>,
 }
 
 /// Chooses the outcome of the first promotion, and whether a second one follows.
@@ -140,6 +144,7 @@ impl<'a> Schedule<'a> {
             lag,
             second,
             is_replay_cut: false,
+            interrupted: BTreeSet::new(),
         }
     }
 
@@ -197,7 +202,13 @@ impl<'a> Schedule<'a> {
         let world = &mut self.world;
         if world.rng.below(3000) == 0 && world.now < END - 2_000 {
             self.is_replay_cut |= world.client.dispatcher().queue().is_replaying();
-            world.close(world.peer.as_ref().map_or(OLD, |peer| peer.index));
+            let index = world.peer.as_ref().map_or(OLD, |peer| peer.index);
+            for (id, write) in (0..).zip(&world.writes) {
+                if index == OLD && write.was_sent && write.is_acknowledged.is_none() {
+                    self.interrupted.insert(id);
+                }
+            }
+            world.close(index);
         }
 
         let has_died = self.outcome == Outcome::LeaderDies(world.now);
@@ -297,14 +308,15 @@ impl<'a> Schedule<'a> {
         let on_old_master = self.world.execution_on(OLD, id);
         let is_outside_failover =
             on_old_master.is_some_and(|at| !(SELECTION_KNOWN..gives_up).contains(&at));
-        let is_unreplayed = self.is_replay_cut && self.world.provisional.contains(&id);
+        let is_unreplayed = self.world.provisional.contains(&id)
+            && (self.is_replay_cut || self.interrupted.contains(&id));
         is_outside_failover || is_unreplayed || self.second.is_some()
     }
 }
 
 #[test]
 fn failovers_keep_the_order_of_writes_and_count_every_lost_one() {
-    play_seeds(SEEDS, &[], |seed, runtime| {
+    play_seeds(SEEDS, &[1387, 1824, 2875], |seed, runtime| {
         let mut schedule = Schedule::new(seed, runtime);
         schedule.play().map_err(|why| {
             let Schedule { outcome, second, disturbance, world, .. } = &schedule;
