@@ -5,7 +5,14 @@ const path = require('node:path');
 const { ROOT } = require('../../scripts/lib');
 
 /** The pages that tell how the package gets into an app. */
-const PAGES = ['README.md', 'MIGRATION.md', 'docs/installation.md', 'docs/production.md'];
+const PAGES = [
+  'README.md',
+  'MIGRATION.md',
+  'docs/installation.md',
+  'docs/production.md',
+  'docs/recipes.md',
+  'docs/rare-cases.md'
+];
 
 /** @param {string} page */
 const textOf = (page) => fs.readFileSync(path.join(ROOT, page), 'utf8');

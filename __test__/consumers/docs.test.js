@@ -41,7 +41,7 @@ const BLOCKS = {
   swap: commandsWith('MIGRATION.md', 'node_modules/.bin/redis-native swap\n'),
   doctor: commandsWith('MIGRATION.md', 'node_modules/.bin/redis-native doctor'),
   undo: commandsWith('MIGRATION.md', 'swap --undo'),
-  swapAll: commandsWith('MIGRATION.md', 'for app in'),
+  swapAll: commandsWith('docs/recipes.md', 'for app in'),
   swapPublished: commandsWith('MIGRATION.md', `npx ${OURS} swap`),
   install: commandsWith('docs/installation.md', `npm install ${OURS}`),
   findAddon: commandsWith('docs/installation.md', 'grep node_modules/')
@@ -54,10 +54,10 @@ const ELSEWHERE = [
   // The job `alpine` of the nightly workflow.
   'npm run pack:vendor -- --alpine\n',
   // swap/upgrade.test.js
-  commandsWith('MIGRATION.md', 'git checkout'),
+  commandsWith('docs/recipes.md', 'git checkout'),
   // project/production-servers.test.js runs these two blocks.
-  commandsWith('docs/production.md', 'auth-pass'),
-  commandsWith('docs/production.md', 'sentinel-pass'),
+  commandsWith('docs/recipes.md', 'auth-pass'),
+  commandsWith('docs/recipes.md', 'sentinel-pass'),
   // project/demo.test.js runs the demo. The second line runs tests.
   commandsWith('README.md', 'npm run demo')
 ];

@@ -11,7 +11,7 @@ const helpers = require('../support/differences');
 const TESTS = path.join(__dirname, '..');
 
 for (const [file, { toMarkdown }] of Object.entries({
-  'MIGRATION.md': helpers,
+  'docs/helper-differences.md': helpers,
   'docs/compatibility.md': client
 })) {
   it(`${file} has the table of deliberate differences`, () => {

@@ -21,11 +21,12 @@ const tablesWith = (options) => Object.values(CLIENTS).map((create) => deadlines
 describe('the table of deadlines', () => {
   it('is the one in production.md', () => {
     const states = {
-      noSentinel: 'no Sentinel answers',
-      silent: 'the server or DNS is silent',
-      rejected: 'any other outage',
-      connected: 'connected, without a reply',
-      refused: 'connected, and [refused]'
+      noSentinel: 'No Sentinel answers',
+      silent: 'Redis or DNS is silent',
+      rejected: 'Connecting fails otherwise',
+      connected: 'The client is connected, but gets no reply',
+      refused: 'Redis [refuses a command]',
+      awaited: 'Redis refuses a write, and a read'
     };
     const rows = read('docs/production.md').split('\n');
     const cellsOf = (state) => rows.find((row) => row.startsWith(`| ${states[state]}`)).split(/ ?\| ?/);
@@ -34,8 +35,12 @@ describe('the table of deadlines', () => {
       return ms > 60_000 ? `${ms / 60_000} minutes` : `${ms / 1000} s`;
     };
 
+    const [, maxWait] = /const MAX_WAIT_MS: Millis = ([\d_]+)/.exec(read('src/dispatcher/refused.rs'));
+    const awaited = Number(maxWait.replaceAll('_', ''));
+
     for (const [column, table] of tablesWith().entries())
-      for (const [state, ms] of Object.entries(table)) assert.equal(cellsOf(state)[2 + column], inWords(ms));
+      for (const [state, ms] of Object.entries({ ...table, awaited }))
+        assert.equal(cellsOf(state)[2 + column], inWords(ms));
   });
 
   it('is the one that the Rust tests use', () => {

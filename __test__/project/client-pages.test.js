@@ -15,7 +15,9 @@ const { startSentinelDeployment } = require('../../scripts/servers/sentinel-depl
 const { textOf } = require('../consumers/docs');
 const { runList } = require('../support/run-list');
 
-const PAGES = ['production', 'reliability', 'compatibility', 'options'].map((name) => `docs/${name}.md`);
+const PAGES = ['production', 'reliability', 'rare-cases', 'compatibility', 'options'].map(
+  (name) => `docs/${name}.md`
+);
 const EXAMPLES = PAGES.flatMap((page) =>
   Array.from(textOf(page).matchAll(/^```js\n(.+?)^```/gms), ([, code]) => code)
 );

@@ -69,3 +69,14 @@ describe('links in Markdown files', () => {
     });
   }
 });
+
+it('the headings that messages of released builds link to exist', () => {
+  const links = [
+    'MIGRATION.md#upgrade-jambonz',
+    'docs/production.md#a-password-for-the-nodes',
+    'docs/production.md#a-password-for-the-sentinels',
+    'docs/production.md#if-the-master-crashes'
+  ];
+  const readme = path.join(ROOT, 'README.md');
+  assert.deepEqual(links.map((link) => problem(readme, link)).filter(Boolean), []);
+});

@@ -116,7 +116,7 @@ describe('the example', { concurrency: 4 }, () => {
     assert.deepEqual(lines.slice(-3), ['hello null', 'in-progress 200', 'alice']);
   });
 
-  const [standalone, withSentinels, standaloneVariables, sentinelVariables, helpers] = readmeExamples;
+  const [helpers, sentinelVariables, standaloneVariables, standalone, withSentinels] = readmeExamples;
   const HELPERS_OUTPUT = /^redis connected to \S+:\d+\n(?:.*\n)*^hello 60$/m;
 
   const onOneRedis = [standalone, standaloneVariables, helpers];
@@ -126,7 +126,9 @@ describe('the example', { concurrency: 4 }, () => {
     t.after(() => server.stop());
     const local = (block) => block.replace('10.0.0.11', server.host).replace('6379', server.port);
     assert.equal(await outputOfCode(local(standalone)), '1\n');
-    assert.match(await outputOfCode(helpers, variablesIn(local(standaloneVariables))), HELPERS_OUTPUT);
+    const swapped = helpers.replace('@jambonz/redis-native', '@jambonz/realtimedb-helpers');
+    for (const code of [helpers, swapped])
+      assert.match(await outputOfCode(code, variablesIn(local(standaloneVariables))), HELPERS_OUTPUT);
   });
 
   const onSentinels = [withSentinels, sentinelVariables];

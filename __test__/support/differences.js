@@ -3,33 +3,33 @@
 const { table } = require('./differences-table');
 
 /**
- * The deliberate differences from realtimedb-helpers. Run this file to print the table for MIGRATION.md. Each one is tested, either by the differential case with its id or by the file in `test`.
+ * The deliberate differences from realtimedb-helpers. Run this file to print the table for docs/helper-differences.md. Each one is tested, either by the differential case with its id or by the file in `test`.
  */
 const DIFFERENCES = [
   {
     id: 'addKeyNx-atomic',
     theirs: '`addKeyNx` sends `SET NX`, then `EXPIRE`',
-    ours: 'one `SET NX EX`; if Redis rejects the expiry, it logs an error, stores nothing and returns `undefined`',
+    ours: 'sends one `SET NX EX`; if Redis rejects the expiry, it logs an error, stores nothing and returns `undefined`',
     why: 'a crash in between left a lock without an expiry'
   },
   {
     id: 'decrKeyIfExists-atomic',
     theirs: '`decrKeyIfExists` sends `EXISTS`, then `DECR`',
-    ours: 'one script',
+    ours: 'does both in one Lua script',
     why: 'a counter that expired in between came back as -1 without an expiry',
     test: 'helpers/atomic.test.js'
   },
   {
     id: 'transaction-errors-logged',
     theirs: '`incrKey`, `deleteCall` and `createEphemeralGateway` ignore an error inside their transaction',
-    ours: 'same result, but the error is logged',
+    ours: 'they return the same result, but log the error',
     why: 'a key of the wrong type went unnoticed'
   },
   {
     id: 'createHash-claim',
     theirs:
       '`createHash` sets only fields that do not exist yet; with an expiry, it resolves `true` even if nothing was set',
-    ours: '`true` only for the caller that created the hash; an existing hash keeps its fields and gets the new expiry',
+    ours: 'resolves `true` only for the caller that created the hash; an existing hash keeps its fields and gets the new expiry',
     why: 'two writers could both get `true` and mix their fields'
   },
   {
@@ -41,14 +41,14 @@ const DIFFERENCES = [
   {
     id: 'retrieveFromSortedSet-atomic',
     theirs: '`retrieveFromSortedSet` sends `ZRANGE`, then `ZREM`',
-    ours: '`ZPOPMIN`',
+    ours: 'sends one `ZPOPMIN`',
     why: 'two processes that dequeued at the same time got the same caller'
   },
   {
     id: 'retrieveByPatternSortedSet-own',
     theirs: '`retrieveByPatternSortedSet` returns the items that it found',
     ours: 'returns the items that it removed itself',
-    why: 'as above',
+    why: 'two processes that dequeued at the same time got the same items',
     test: 'helpers/atomic.test.js'
   },
   {
@@ -74,7 +74,7 @@ const DIFFERENCES = [
   {
     id: 'scan-errors-once',
     theirs: 'a failed `SCAN` is logged twice',
-    ours: 'logged once',
+    ours: 'logs it once',
     why: 'the second line was a `TypeError`'
   },
   {
@@ -133,7 +133,7 @@ const DIFFERENCES = [
   {
     id: 'environment-sentinel-list',
     theirs: 'a space after a comma, or `[::1]:26379`, makes an entry in the list of Sentinels unusable',
-    ours: 'both work',
+    ours: 'accepts both forms',
     why: 'Helm charts and operators write both forms',
     test: 'options/environment.test.js'
   },
@@ -147,7 +147,7 @@ const DIFFERENCES = [
   {
     id: 'environment-sentinel-tls',
     theirs: 'with Sentinels, uses plain text although TLS is enabled',
-    ours: '[uses TLS](#if-tls-is-enabled-with-sentinels)',
+    ours: '[uses TLS](../MIGRATION.md#if-tls-is-enabled-with-sentinels)',
     why: 'passwords went over the network in plain text',
     test: 'options/environment-tls.test.js'
   }

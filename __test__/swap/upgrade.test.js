@@ -15,7 +15,7 @@ const { startRegistry } = require('../consumers/registry');
 const { BIN } = require('../support/run-command');
 
 const HELPERS = '@jambonz/realtimedb-helpers';
-const UPGRADE = commandsWith('MIGRATION.md', 'git checkout');
+const UPGRADE = commandsWith('docs/recipes.md', 'git checkout');
 const [, NEW_TAG] = /^tag=(\S+)/.exec(UPGRADE);
 
 const GIT = {
@@ -26,7 +26,7 @@ const GIT = {
   GIT_COMMITTER_EMAIL: 'test@example.com'
 };
 
-it('the commands of MIGRATION.md upgrade a swapped app to a new tag, keep the swap, and list the other commits', async (t) => {
+it('the commands of docs/recipes.md upgrade a swapped app to a new tag, keep the swap, and list the other commits', async (t) => {
   const home = temporaryFolder('upgrade-');
   const tarball = await packVendor({ [host().abi]: path.join(ROOT, binaryName()) }, home);
   const original = createProject(undefined, { name: HELPERS, version: '0.8.21', private: false });
