@@ -55,20 +55,22 @@ function answerTo(query, end, code, addresses) {
 /**
  * Starts the server on 127.0.0.1:53.
  * @param {Map<string, {a?: string[], aaaa?: string[], delay?: number, silent?: boolean | 'a' | 'aaaa', fails?: boolean,
- *   failsWithAaaa?: boolean}>} names the records, which the test may change. `failsWithAaaa` also fails the query for A
- *   of the same lookup, so that glibc has the result that musl has if only the query for AAAA fails
+ *   failsWithAaaa?: boolean, aaaaAfter?: Promise<unknown>}>} names the records, which the test may change.
+ *   `failsWithAaaa` also fails the query for A of the same lookup, so that glibc has the result that musl has if only
+ *   the query for AAAA fails. `aaaaAfter` delays the answers for AAAA until it resolves
  * @returns {Promise<dgram.Socket>} emits `question` with the name and the type of each query
  */
 async function startNameServer(names) {
   const socket = dgram.createSocket('udp4');
   /** The name and the port of each lookup that has asked for AAAA. */
   const askedAaaa = new Set();
-  socket.on('message', (query, { port, address }) => {
+  socket.on('message', async (query, { port, address }) => {
     const { name, type, end } = questionOf(query);
     const entry = names.get(name);
     socket.emit('question', name, type);
     if (entry?.silent === true || (type && entry?.silent === type)) return;
     if (type === 'aaaa') askedAaaa.add(`${name} ${port}`);
+    if (type === 'aaaa') await entry?.aaaaAfter;
 
     const send = () => {
       const fails = entry?.fails || (entry?.failsWithAaaa && askedAaaa.has(`${name} ${port}`));

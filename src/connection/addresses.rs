@@ -1,8 +1,9 @@
 //! Tries the addresses of a host until one is suitable.
 
-use super::resolve::{note_connected, resolve};
+use super::resolve::{Resolved, note_connected, resolve};
 use crate::address::Address;
 use crate::error::Error;
+use futures_util::future::OptionFuture;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -20,15 +21,17 @@ const RESOLVE_INTERVAL: Duration = Duration::from_millis(500);
 /// How long a connection that is second best waits for the attempts at other addresses.
 const BETTER_ADDRESS_WAIT: Duration = Duration::from_secs(2);
 
-/// Connects to the `known` socket addresses of `address`, and passes each TCP connection to `set_up`. Returns the first
-/// result that `is_preferred`, or otherwise the first that succeeded. `family` is 4, 6, or 0 for both.
+/// Connects to the socket addresses of `address`, and passes each TCP connection to `set_up`. Returns the first result
+/// that `is_preferred`, or otherwise the first that succeeded. It does not fail before a slower lookup has ended.
+/// `family` is 4, 6, or 0 for both.
 pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
-    mut known: Vec<SocketAddr>,
+    resolved: Resolved,
     address: &Address,
     family: u8,
     set_up: impl Fn(TcpStream, SocketAddr) -> F,
     is_preferred: impl Fn(&T) -> bool,
 ) -> Result<T, Error> {
+    let Resolved { addresses: mut known, mut slower } = resolved;
     let mut untried = VecDeque::from(known.clone());
     let mut connecting = FuturesUnordered::new();
     let mut setting_up = FuturesUnordered::new();
@@ -44,7 +47,7 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
                     connecting.push(async move { (TcpStream::connect(ip).await, ip) });
                     next_start = Instant::now() + CONNECT_HEAD_START;
                 }
-                None if is_idle => return outcome.finish(address),
+                None if is_idle && slower.is_none() => return outcome.finish(address),
                 None => {}
             }
         }
@@ -74,10 +77,17 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
                     Err(error) => _ = outcome.setup_error.get_or_insert(error),
                 }
             }
-            mut found = &mut resolving => {
-                found.retain(|ip| !known.contains(ip));
-                known.extend(&found);
-                untried.extend(found);
+            Some(found) = OptionFuture::from(slower.clone()) => {
+                slower = None;
+                untried.extend(add_new(&mut known, found));
+            }
+            found = &mut resolving => {
+                // The server may start while the slower lookup is awaited, so the failed addresses are tried again.
+                if connecting.is_empty() && setting_up.is_empty() && outcome.second_best.is_none() {
+                    known.clear();
+                }
+                untried.extend(add_new(&mut known, found.addresses));
+                slower = slower.or(found.slower);
                 resolving.set(resolve_later(address, family));
             }
             () = sleep_until(next_start), if !untried.is_empty() => {}
@@ -86,6 +96,13 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
             }
         }
     }
+}
+
+/// Adds the addresses that are not known yet, and returns them.
+fn add_new(known: &mut Vec<SocketAddr>, mut found: Vec<SocketAddr>) -> Vec<SocketAddr> {
+    found.retain(|ip| !known.contains(ip));
+    known.extend(&found);
+    found
 }
 
 /// What the finished attempts have produced.
@@ -111,7 +128,7 @@ impl<T> Outcome<T> {
     }
 }
 
-async fn resolve_later(address: &Address, family: u8) -> Vec<SocketAddr> {
+async fn resolve_later(address: &Address, family: u8) -> Resolved {
     sleep(RESOLVE_INTERVAL).await;
     resolve(address, family).await.unwrap_or_default()
 }
@@ -156,7 +173,8 @@ mod tests {
         let name = Address::new("127.0.0.1", list[0].port());
         let set_up =
             |_, ip| async move { if Some(ip) == stalled { pending().await } else { Ok(ip) } };
-        connect_any(list.to_vec(), &name, 0, set_up, |ip| Some(*ip) == preferred).await
+        let resolved = Resolved { addresses: list.to_vec(), slower: None };
+        connect_any(resolved, &name, 0, set_up, |ip| Some(*ip) == preferred).await
     }
 
     #[tokio::test]

@@ -3,7 +3,7 @@
 use super::addresses::connect_any;
 use super::handshake::Handshake;
 use super::stream::{RawIo, Stream};
-use super::{Connection, Replication, resolve};
+use super::{Connection, Replication, Resolved, resolve};
 use crate::address::Address;
 use crate::config::{Config, Endpoint};
 use crate::error::Error;
@@ -165,7 +165,7 @@ pub async fn connect_stream(config: &Config, address: &Address) -> Result<TcpStr
 pub async fn connect_resolved(
     config: &Config,
     address: &Address,
-    found: Vec<SocketAddr>,
+    found: Resolved,
 ) -> Result<TcpStream, Error> {
     let stream = connect_any(found, address, config.family, |tcp, _| ok(tcp), |_| true).await?;
     let keepalive =

@@ -1,43 +1,70 @@
 //! Resolves a host name with the resolver of the operating system.
 //!
-//! If a name server drops or fails the query for AAAA, musl fails the whole lookup. So a failed lookup of both families
-//! is followed by one of IPv4 alone, and later lookups of that name start with IPv4.
+//! If a name server drops or fails the query for AAAA, musl fails the whole lookup, and glibc returns the IPv4 addresses
+//! only after its timeouts. So if a lookup of both families fails or is slow, one of IPv4 alone is started. If that
+//! succeeds first, later lookups of the name start with IPv4.
 
 use crate::address::Address;
 use crate::error::Error;
 use crate::sync::Lock;
 use dns_lookup::{AddrFamily, AddrInfoHints, LookupError, SockType, getaddrinfo};
+use futures_util::future::{BoxFuture, FutureExt, Shared};
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 use std::sync::Mutex;
+use std::time::Duration;
 use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+/// How long a lookup of both families runs alone. A working name server needs less, even with several search domains.
+const BOTH_FAMILIES_HEAD_START: Duration = Duration::from_millis(500);
 
 /// The names whose lookup starts with IPv4. All connections of the process use the same resolver, so they share this.
 static IPV4_FIRST: Mutex<BTreeMap<String, Ipv4First>> = Mutex::new(BTreeMap::new());
 
-#[derive(Debug, Clone, Copy, Default)]
+/// A call of the resolver, on a thread of its own. Its addresses have no port.
+type Lookup = Shared<BoxFuture<'static, Result<Vec<SocketAddr>, Error>>>;
+
+#[derive(Default)]
 struct Ipv4First {
     /// The addresses of the last lookup have accepted a connection.
     has_connected: bool,
     /// Another thread is trying both families.
     is_trying_both: bool,
+    /// The first lookup of both families, until it ends. The server may need one of its IPv6 addresses.
+    slower: Option<Lookup>,
+}
+
+/// The result of [`resolve`].
+#[derive(Clone, Default)]
+pub struct Resolved {
+    pub addresses: Vec<SocketAddr>,
+    /// The addresses of both families, if `addresses` has only those for IPv4 because their lookup has ended first.
+    pub slower: Option<Shared<BoxFuture<'static, Vec<SocketAddr>>>>,
 }
 
 /// Returns the socket addresses of `address`. `family` is 4, 6, or 0 for both.
-pub async fn resolve(address: &Address, family: u8) -> Result<Vec<SocketAddr>, Error> {
+pub async fn resolve(address: &Address, family: u8) -> Result<Resolved, Error> {
     let host = without_needless_zone(&address.host);
+    let port = address.port;
     if let Ok(ip) = host.parse::<IpAddr>() {
         let is_wanted = family == 0 || ip.is_ipv4() == (family == 4);
-        return Ok(is_wanted.then_some(SocketAddr::new(ip, address.port)).into_iter().collect());
+        let addresses = is_wanted.then_some(SocketAddr::new(ip, port)).into_iter().collect();
+        return Ok(Resolved { addresses, slower: None });
     }
 
-    let host = host.to_owned();
-    let port = address.port;
-    let found = spawn_blocking(move || match family {
-        0 => look_up_any(&host, port),
-        _ => look_up(&host, port, family),
-    });
-    found.await.map_err(Error::internal)?.map_err(|error| Error::lookup(&address.host, error))
+    let (found, slower) = match family {
+        // The task records which lookup works, even if the caller has timed out by then.
+        0 => tokio::spawn(look_up_any(host.to_owned())).await.map_err(Error::internal)??,
+        _ => (start_lookup(host, family).await?, None),
+    };
+
+    let with_port = move |mut found: Vec<SocketAddr>| {
+        found.iter_mut().for_each(|it| it.set_port(port));
+        found
+    };
+    let slower = slower.map(|it| it.map(move |found| with_port(found.unwrap_or_default())));
+    Ok(Resolved { addresses: with_port(found), slower: slower.map(|it| it.boxed().shared()) })
 }
 
 /// Records that an address of this host has accepted a connection.
@@ -47,23 +74,36 @@ pub fn note_connected(address: &Address) {
     }
 }
 
-/// Tries the two lookups in turn. An error is that of both families. The order is recorded here, because the caller may
-/// have timed out by then.
-fn look_up_any(host: &str, port: u16) -> Result<Vec<SocketAddr>, LookupError> {
-    let starts_with_ipv4 = IPV4_FIRST.locked().contains_key(host);
-    if starts_with_ipv4 && let Ok(found) = look_up(host, port, 4) {
-        try_both_unless_connected(host);
-        return Ok(found);
+/// Returns the first addresses that are found, and the slower lookup, if any. An error is that of both families.
+async fn look_up_any(host: String) -> Result<(Vec<SocketAddr>, Option<Lookup>), Error> {
+    let ipv4_first = IPV4_FIRST.locked().get(&host).map(|state| state.slower.clone());
+    if let Some(slower) = ipv4_first {
+        if let Ok(found) = start_lookup(&host, 4).await {
+            try_both_unless_connected(&host);
+            return Ok((found, slower));
+        }
+        let found = start_lookup(&host, 0).await?;
+        IPV4_FIRST.locked().remove(&host);
+        return Ok((found, None));
     }
 
-    let both = look_up(host, port, 0);
-    if both.is_ok() {
-        IPV4_FIRST.locked().remove(host);
-    } else if !starts_with_ipv4 && let Ok(found) = look_up(host, port, 4) {
-        IPV4_FIRST.locked().entry(host.to_owned()).or_default();
-        return Ok(found);
+    let both = start_lookup(&host, 0);
+    let ipv4 = async {
+        let _ = timeout(BOTH_FAMILIES_HEAD_START, both.clone()).await;
+        start_lookup(&host, 4).await
+    };
+    tokio::select! {
+        biased;
+        Ok(found) = both.clone() => Ok((found, None)),
+        Ok(found) = ipv4 => {
+            let slower = both.peek().is_none().then(|| both.clone());
+            let state = Ipv4First { has_connected: false, is_trying_both: true, slower: slower.clone() };
+            IPV4_FIRST.locked().insert(host.clone(), state);
+            tokio::spawn(note_result_of_both(host.clone(), both.clone()));
+            Ok((found, slower))
+        }
+        else => Ok((both.clone().await?, None)),
     }
-    both
 }
 
 /// If the last IPv4 addresses have led to no connection, the server may now need IPv6. The other lookup can take
@@ -76,22 +116,30 @@ fn try_both_unless_connected(host: &str) {
     {
         return;
     }
+    tokio::spawn(note_result_of_both(host.to_owned(), start_lookup(host, 0)));
+}
 
+/// Waits for a lookup of both families. If it finds an IPv6 address, the name no longer starts with IPv4.
+async fn note_result_of_both(host: String, both: Lookup) {
+    let has_ipv6 = both.await.is_ok_and(|found| found.iter().any(SocketAddr::is_ipv6));
+    let mut names = IPV4_FIRST.locked();
+    if has_ipv6 {
+        names.remove(&host);
+    } else if let Some(state) = names.get_mut(&host) {
+        state.is_trying_both = false;
+        state.slower = None;
+    }
+}
+
+fn start_lookup(host: &str, family: u8) -> Lookup {
     let host = host.to_owned();
-    spawn_blocking(move || {
-        let has_ipv6 =
-            look_up(&host, 0, 0).is_ok_and(|found| found.iter().any(SocketAddr::is_ipv6));
-        let mut names = IPV4_FIRST.locked();
-        if has_ipv6 {
-            names.remove(&host);
-        } else if let Some(state) = names.get_mut(&host) {
-            state.is_trying_both = false;
-        }
-    });
+    let thread =
+        spawn_blocking(move || look_up(&host, family).map_err(|error| Error::lookup(&host, error)));
+    async { thread.await.map_err(Error::internal)? }.boxed().shared()
 }
 
 /// Asks only for the wanted family, because some name servers never answer queries for the other one.
-fn look_up(host: &str, port: u16, family: u8) -> Result<Vec<SocketAddr>, LookupError> {
+fn look_up(host: &str, family: u8) -> Result<Vec<SocketAddr>, LookupError> {
     let mut hints = AddrInfoHints { socktype: SockType::Stream.into(), ..AddrInfoHints::default() };
     match family {
         4 => hints.address = AddrFamily::Inet.into(),
@@ -100,11 +148,7 @@ fn look_up(host: &str, port: u16, family: u8) -> Result<Vec<SocketAddr>, LookupE
     }
 
     let found = getaddrinfo(Some(host), None, Some(hints))?.flatten();
-    let with_port = found.map(|mut info| {
-        info.sockaddr.set_port(port);
-        info.sockaddr
-    });
-    Ok(with_port.collect())
+    Ok(found.map(|info| info.sockaddr).collect())
 }
 
 /// Returns `::1` for `::1%lo`. The resolver accepts a zone only with link-local addresses.

@@ -5,7 +5,7 @@ use super::event::{SentinelEvent, parse};
 use super::query::{Answer, Directory, Queries};
 use crate::address::Address;
 use crate::config::{Config, SentinelGroup};
-use crate::connection::{connect_resolved, resolve};
+use crate::connection::{Resolved, connect_resolved, resolve};
 use crate::contain::contain_task;
 use crate::error::Error;
 use crate::faults::Faults;
@@ -15,7 +15,6 @@ use crate::sync::Lock;
 use crate::time::{Millis, duration, millis, timeout_with_rtt};
 use crate::tls::{handshake_error, handshake_timed_out};
 use futures_util::{FutureExt, StreamExt};
-use std::net::SocketAddr;
 use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
@@ -261,7 +260,7 @@ impl Peer {
 
     /// A name may stay in the configuration long after its Sentinel is gone. While other Sentinels answer, a recent
     /// failure is returned again, so that the name server is not asked at every attempt.
-    async fn resolve(&self, reachable: &Address) -> Result<Vec<SocketAddr>, Error> {
+    async fn resolve(&self, reachable: &Address) -> Result<Resolved, Error> {
         let failed_lookup = self.state().failed_lookup.clone();
         // Without a family, a failure has taken two lookups.
         let lookups = if self.config.family == 0 { 2 } else { 1 };
@@ -283,10 +282,10 @@ impl Peer {
     async fn open(
         &self,
         reachable: &Address,
-        found: &[SocketAddr],
+        found: &Resolved,
     ) -> Result<Box<dyn Transport>, Error> {
         // The duration of a round trip is not known yet, so the longest timeout applies.
-        let connecting = Box::pin(connect_resolved(&self.config, reachable, found.to_vec()));
+        let connecting = Box::pin(connect_resolved(&self.config, reachable, found.clone()));
         let late = |limit| Error::timed_out_after("connecting", limit, "");
         let tcp = self.with_timeout(GIVE_UP_TIMEOUT_MS, connecting, late).await?;
 
