@@ -168,9 +168,14 @@ impl View {
             }
             let address = &sentinel.address;
             let master = sentinel.nodes.first()?;
+            let remedy = if self.seeds().any(|seed| seed.has_reported_master() && self.trusts(seed)) {
+                "correct it, or remove it from JAMBONES_REDIS_SENTINELS"
+            } else {
+                "restart the app to move to that deployment, or make the address lead to the one in use"
+            };
             let message = format!(
-                "Sentinel {address} reports {master} as the master, but belongs to another deployment than the others \
-                and is ignored: correct it, or remove it from JAMBONES_REDIS_SENTINELS"
+                "Sentinel {address} reports {master} as the master, but belongs to another deployment than the one in \
+                use, and is ignored for now: {remedy}"
             );
             Some(Notice::Warning("REDIS_SENTINEL_STRANGER", message))
         })
