@@ -39,7 +39,7 @@ jobs:
     uses: ./.github/workflows/artifacts.yml
 
   github:
-    name: GitHub release with the file for vendor/, SBOMs and debug symbols
+    name: GitHub release with the file for vendor/, the SBOM and debug symbols
     needs: [test, artifacts]
     permissions:
       contents: write
@@ -67,7 +67,6 @@ jobs:
           path: release
       # In an archive, so that the file for vendor/ is the only .tgz to choose from.
       - run: tar -cf release/npm-packages.tar packages
-      - run: npm sbom --sbom-format cyclonedx --package-lock-only --omit dev > release/sbom-npm.cdx.json
       - run: |
           cargo install cargo-cyclonedx --version 0.5.9 --locked
           cargo cyclonedx --format json --override-filename sbom-cargo.cdx
