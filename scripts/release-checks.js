@@ -12,8 +12,11 @@ const USAGE = `usage: node scripts/release-checks.js FILE.node|PACKAGE.tgz ...
   Runs the release checks: size, glibc version and shared libraries.`;
 
 const BINARY_LIMIT = 4.5e6;
-/** Of the package itself: `lib/` and `cli/` as two files (scripts/bundle.js), the types, and the templates of `setup`. */
-const TARBALL_LIMIT = 275e3;
+/**
+ * The package itself has `lib/` and `cli/` as two bundled files, the types, and the templates of `setup`. The limit leaves
+ * room for growth, but not for an addon or the unbundled sources.
+ */
+const TARBALL_LIMIT = 350e3;
 
 /** Parts of every C library; no libssl, no libstdc++: those differ from system to system. */
 const NEEDED = {
