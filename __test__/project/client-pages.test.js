@@ -15,7 +15,7 @@ const { startSentinelDeployment } = require('../../scripts/servers/sentinel-depl
 const { textOf } = require('../consumers/docs');
 const { runList } = require('../support/run-list');
 
-const PAGES = ['production', 'reliability', 'rare-cases', 'compatibility', 'options'].map(
+const PAGES = ['production', 'reliability', 'rare-cases', 'recipes', 'compatibility', 'options'].map(
   (name) => `docs/${name}.md`
 );
 const EXAMPLES = PAGES.flatMap((page) =>
