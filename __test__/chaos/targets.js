@@ -127,7 +127,6 @@ module.exports = {
   nothingLost,
   nothingTwice,
   nothingUnsettled,
-  onlyMaybeExecuted,
   staleAtMost,
   stallAtMost,
   writesWithin

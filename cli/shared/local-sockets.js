@@ -144,7 +144,6 @@ async function sourceAddressFor({ host, port }) {
 module.exports = {
   addressMatcher,
   addressesOf,
-  allConnections,
   connectionOwners,
   connectionsOfProcess,
   describeProcess,

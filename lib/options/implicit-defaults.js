@@ -67,4 +67,4 @@ function addImplicitDefaults(options) {
   if (options.maxRetriesPerRequest === undefined) options.maxRetriesPerRequest = UNSET_RETRIES;
 }
 
-module.exports = { IMPLICIT_DEFAULTS, addImplicitDefaults, resolveFalseRetries };
+module.exports = { addImplicitDefaults, resolveFalseRetries };
