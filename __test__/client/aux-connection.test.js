@@ -110,6 +110,17 @@ it('a blocking command that falls back to the main connection has its whole time
   assert.equal(await worker.withOptions({ deadline: 1000 }).blpop('jobs', 1), null);
 });
 
+it('a command with blockingTimeout falls back to a silent main connection when that replies again', async () => {
+  await admin.rpush('jobs', 'job');
+  Object.assign(client.options, { blockingTimeout: 600_000, port: mute.address().port });
+  server.pause();
+  const item = client.blpop('jobs', 0);
+  await once(client, 'warning');
+
+  await server.resume();
+  assert.deepEqual(await item, ['jobs', 'job']);
+});
+
 it('the queue limit applies to commands that wait for an auxiliary connection once Redis is down', async (t) => {
   const worker = client.duplicate({ queueMaxCommands: 2, connectTimeout: 60_000 }).on('error', () => {});
   t.after(() => worker.disconnect());
@@ -134,8 +145,8 @@ describe('blockingTimeout is one timeout', () => {
   ];
 
   /** Runs each command on a client of its own, after `obstruct` has received all clients. */
-  async function assertOneTimeout(t, obstruct) {
-    const workers = COMMANDS.map(() => client.duplicate({ blockingTimeout: LIMIT, connectTimeout: 60_000 }));
+  async function assertOneTimeout(t, obstruct, connectTimeout = 60_000) {
+    const workers = COMMANDS.map(() => client.duplicate({ blockingTimeout: LIMIT, connectTimeout }));
     t.after(() => workers.map((worker) => worker.disconnect()));
     await Promise.all(workers.map((worker) => once(worker, 'ready')));
     const closed = [];
@@ -153,6 +164,9 @@ describe('blockingTimeout is one timeout', () => {
 
   it('on a server that hangs', (t) =>
     assertOneTimeout(t, () => server.pause()).finally(() => server.resume()));
+
+  it('on a server that hangs for longer than connectTimeout', (t) =>
+    assertOneTimeout(t, () => server.pause(), LIMIT * 0.8).finally(() => server.resume()));
 
   it('if only the main connection works', (t) =>
     assertOneTimeout(t, (workers) => {

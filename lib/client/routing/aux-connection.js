@@ -178,8 +178,8 @@ class AuxConnection extends Connection {
   }
 
   /**
-   * If this connection is not ready when the time is up, the command still tries the main one, but only if the
-   * server has replied there in the meantime.
+   * If this connection fails, or is not ready when the time is up, the command tries the main one. It does so
+   * only after the server has replied there, because on a silent connection it would wait for its time limit again.
    * @param {import('../handlers/blocking').TimeLimit | undefined} limit
    */
   #setTimeLimit(limit) {
@@ -188,7 +188,9 @@ class AuxConnection extends Connection {
     if (limit === undefined || !this.#isMainSilent) return;
 
     const onReply = () => {
-      if (this.#limit === limit) this.#isMainSilent = false;
+      if (this.#limit !== limit) return;
+      this.#isMainSilent = false;
+      if (this.#state === 'new' && this.#failures > 0) this.fallBackToMain();
     };
     this.#owner
       .main()
@@ -382,7 +384,7 @@ class AuxConnection extends Connection {
     if (state === 'closed' || this.#failures <= toleratedFailures) return;
     this.#listener.onUnreachable(message);
     // Held non-blocking commands go to whichever connection is available first.
-    if (state !== 'new' || this.#blockingReply) this.fallBackToMain();
+    if (state !== 'new' || (this.#blockingReply && !this.#isMainSilent)) this.fallBackToMain();
   }
 }
 
