@@ -8,6 +8,7 @@ const fs = require('node:fs');
 const { after, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { runChild } = require('../support/child');
+const { redisFor } = require('../support/fixtures');
 
 const CLIENTS = 100;
 
@@ -80,4 +81,52 @@ describe('an unreferenced client', {
       `of ${3 * CLIENTS} clients are left: ${stdout}`
     );
   });
+});
+
+it('a node:vm context, as Jest has for each test file, is freed although it refers to its client', async (t) => {
+  const { host, port } = await redisFor(t);
+  const script = `
+    const { loadInContext } = require(${JSON.stringify(require.resolve('../support/load-in-context'))});
+    const { once } = require('node:events');
+    const DAY = 86_400_000;
+
+    const uses = {
+      'never connected': [{ lazyConnect: true }, () => undefined],
+      'commands of each kind': [{}, async (client) => {
+        await client.watch('hash');
+        await client.multi().hset('hash', { a: 1 }).hgetall('hash').exec();
+        await client.subscribe('channel');
+      }],
+      'a second connection beside a blocking command': [{}, async (client) => {
+        client.blpop('none', 0).catch(() => undefined);
+        await client.get('key');
+        client.disconnect();
+      }],
+      'a password function': [{ password: () => 'x', passwordRefreshInterval: DAY }, (client) => client.ping()]
+    };
+    const kept = new Set(Object.keys(uses));
+    const registry = new FinalizationRegistry((title) => kept.delete(title));
+
+    async function run(title) {
+      const [more, use] = uses[title];
+      const exported = loadInContext();
+      registry.register(exported, title);
+      const { client } = exported({ ...options, ...more });
+      exported.client = client;
+      await use(client);
+      if (client.status === 'wait') return;
+      await Promise.all([once(client, 'end'), client.manuallyClosing || client.quit()]);
+    }
+
+    (async () => {
+      for (const title of Object.keys(uses)) await run(title);
+      for (let round = 0; round < 200 && kept.size > 0; round++) {
+        gc();
+        await new Promise((resolve) => setTimeout(resolve, 10));
+      }
+      console.log(JSON.stringify([...kept]));
+    })();
+  `;
+  const { code, stdout, stderr } = await runChild(script, { host, port }, { flags: ['--expose-gc'] });
+  assert.deepEqual([code, stdout], [0, '[]\n'], stderr);
 });

@@ -252,6 +252,7 @@ class Core {
         onEnded: () => {
           interruptTracking(this);
           this.#watches.end();
+          this.#nativeCallbacks.end();
         },
         onReset: () => {
           this.#resetWatches();

@@ -4,6 +4,7 @@ const { nextTick } = require('../clock');
 const { closedError } = require('../errors');
 const { Encoder, checkArgumentSizes, sizeBound } = require('./encode');
 const { encodeInParts } = require('./large-request');
+const { createSharedWords } = require('./native/shared-words');
 
 /** The size of the arena, the buffer for encoded commands. When it is full, the batch is sent early. */
 const ARENA_BYTES = 64 * 1024;
@@ -27,7 +28,7 @@ const OWNER_INDEX = 2;
  * time.
  */
 const arena = Buffer.allocUnsafeSlow(ARENA_BYTES);
-const entries = new Uint32Array(HEADER_WORDS + MAX_ENTRIES * ENTRY_WORDS);
+const entries = createSharedWords(HEADER_WORDS + MAX_ENTRIES * ENTRY_WORDS);
 const encoder = new Encoder(arena);
 let batchCount = 0;
 /** Smaller requests cannot contain an argument that is too large for Redis. */

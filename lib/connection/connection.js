@@ -8,6 +8,7 @@ const { isObserved } = require('../metrics/trace');
 const { createNative } = require('./native/create-native');
 const { refreshDefaultCas } = require('./native/default-cas');
 const { FAILURES } = require('./native/shared');
+const { createSharedWords } = require('./native/shared-words');
 const { PendingTable, capture, newPending, applyCallerStack } = require('./pending');
 const { sweepRegularly, updateReference } = require('./sweeper');
 const { commandError } = require('./replies/failures');
@@ -21,7 +22,7 @@ const { rejectOrReport } = require('./unhandled');
  * The addon writes decoded replies to this array as tokens. All clients of a thread share it, because each
  * reads all its replies at once. A batch that does not fit arrives in a separate array.
  */
-const tape = new Uint32Array(16 * 1024);
+const tape = createSharedWords(16 * 1024);
 /** The request ID that marks push messages on the tape. `src/client/inbox/push.rs` writes it. */
 const PUSH_MESSAGE_ID = 2 ** 32 - 1;
 

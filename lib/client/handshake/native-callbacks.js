@@ -49,6 +49,11 @@ class NativeCallbacks {
     this.#reauthentication.watch(connection, names, password);
   }
 
+  /** Stops calling the password functions, until the client connects again. */
+  end() {
+    this.#reauthentication.stopPolling();
+  }
+
   /**
    * Passes newly assigned credentials to all connections.
    * @param {Names} names

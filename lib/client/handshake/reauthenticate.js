@@ -3,7 +3,7 @@
 // Servers close a connection when its token expires. So a password function or file is polled, and open connections
 // send AUTH when the password has changed. The addon does the same for Sentinels (src/sentinel/peer.rs).
 
-const { performance, setTimeout } = require('../../clock');
+const { clearTimeout, performance, setTimeout } = require('../../clock');
 const { IDEMPOTENT, KEYLESS, RENEWS_LOGIN, SUBSCRIPTION } = require('../../commands/delivery');
 const { NODE, SENTINEL, loginAs } = require('../../connection/native/login');
 const { ReplyError } = require('../../errors');
@@ -39,10 +39,10 @@ class Reauthentication {
   #client;
   #fetchPassword;
   /**
-   * The passwords that are being polled.
-   * @type {Set<Names>}
+   * The timer for the next poll of each password that is being polled.
+   * @type {Map<Names, NodeJS.Timeout>}
    */
-  #polled = new Set();
+  #timers = new Map();
   /**
    * The password that a connection is authenticated with; null if unknown.
    * @type {WeakMap<Connection, string | null>}
@@ -89,43 +89,37 @@ class Reauthentication {
       const isCertain = !this.#inUse.has(connection) || this.#inUse.get(connection) === password;
       this.#inUse.set(connection, isCertain ? password : null);
     }
-    if (this.#polled.has(names) || this.#intervalOf(names) === 0) return;
-    this.#polled.add(names);
-    this.#schedulePoll(this.#intervalOf(names), names);
+    if (!this.#timers.has(names)) this.#schedulePoll(names);
+  }
+
+  /** Cancels the timers, which would keep a closed client in memory. */
+  stopPolling() {
+    for (const timer of this.#timers.values()) clearTimeout(timer);
+    this.#timers.clear();
   }
 
   /** @param {Names} names @returns {number} 0 if the password is not polled */
   #intervalOf(names) {
-    const { options } = this.#client;
+    const { lifecycle, options } = this.#client;
     const password = options[names.password];
-    if (typeof password !== 'function') return 0;
+    if (typeof password !== 'function' || lifecycle.status === 'end') return 0;
     const isFile = readsFile(password);
     return options.passwordRefreshInterval ?? (isFile ? FILE_POLL_INTERVAL_MS : FUNCTION_POLL_INTERVAL_MS);
   }
 
-  /**
-   * The timer keeps neither the process nor a closed client alive.
-   * @param {number} delay
-   * @param {Names} names
-   */
-  #schedulePoll(delay, names) {
-    const reference = new WeakRef(this);
-    const poll = () => {
-      const self = reference.deref();
-      if (self) void self.#poll(names);
-    };
-    setTimeout(poll, delay).unref();
+  /** @param {Names} names */
+  #schedulePoll(names) {
+    const interval = this.#intervalOf(names);
+    if (interval === 0) this.#timers.delete(names);
+    else this.#timers.set(names, setTimeout(() => this.#poll(names), interval).unref());
   }
 
   /** @param {Names} names */
   async #poll(names) {
-    const interval = this.#client.lifecycle.status === 'end' ? 0 : this.#intervalOf(names);
-    if (interval === 0) {
-      this.#polled.delete(names);
-      return;
-    }
     // The password function may never return, so the next poll is scheduled first.
-    this.#schedulePoll(interval, names);
+    this.#schedulePoll(names);
+    if (!this.#timers.has(names)) return;
+
     const password = await this.#fetchPassword(names);
     if (password !== undefined && this.#intervalOf(names) > 0) this.#applyPassword(names, password);
   }

@@ -2,7 +2,7 @@
 
 // Decides how long `quit()` waits.
 
-const { setTimeout } = require('../../clock');
+const { clearTimeout, setTimeout } = require('../../clock');
 const { CLOSE_TIMEOUT_MS } = require('../../connection/durations');
 
 /**
@@ -13,13 +13,21 @@ const { CLOSE_TIMEOUT_MS } = require('../../connection/durations');
  * @param {Pick<import('../routing/router').Router, 'all'>} connections
  */
 async function waitWhileProgressing(reply, state, connections) {
-  const yes = () => true;
-  const settled = reply.then(yes, yes);
+  /** @type {NodeJS.Timeout | undefined} */
+  let timer;
+  const onSettled = () => {
+    clearTimeout(timer);
+    return true;
+  };
+  const settled = reply.then(onSettled, onSettled);
+
   for (;;) {
     const { node } = state;
     const checks = connections.all.map(watchProgress);
     // The timer must not keep the process alive after the connection has ended.
-    const timeout = new Promise((resolve) => setTimeout(resolve, CLOSE_TIMEOUT_MS).unref());
+    const timeout = new Promise((resolve) => {
+      timer = setTimeout(resolve, CLOSE_TIMEOUT_MS).unref();
+    });
     if (await Promise.race([settled, timeout])) return;
 
     const isFirstAttempt = state.node === '' && state.lastError === undefined;

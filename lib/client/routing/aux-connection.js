@@ -12,6 +12,7 @@ const {
 } = require('../../commands/delivery');
 const { Connection } = require('../../connection/connection');
 const { MAX_TIMER_MS } = require('../../connection/durations');
+const { forgetAtExit } = require('../../connection/exit');
 const { FAILURES } = require('../../connection/native/shared');
 const { commandError } = require('../../connection/replies/failures');
 const { updateReference } = require('../../connection/sweeper');
@@ -372,6 +373,7 @@ class AuxConnection extends Connection {
       this.#owner.warn(notice.code, notice.message);
 
     if (kind === 'error' || kind === 'disconnected') this.#listener.onDown();
+    if (kind === 'ended') forgetAtExit(this);
   }
 
   /** @param {{code: string, message: string}} error */
