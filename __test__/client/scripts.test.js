@@ -68,6 +68,29 @@ describe('scripts', () => {
     twin.disconnect();
   });
 
+  it('may be given as bytes, which reach the server unchanged', async (t) => {
+    const lua = Buffer.from('return "\xe9"', 'latin1');
+    const { client: own } = clientFor(
+      t,
+      { host: server.host, port: server.port },
+      { scripts: { fromOption: { lua } } }
+    );
+    own.defineCommand('defined', { lua: new Uint8Array(lua) });
+    const twin = own.duplicate();
+    t.after(() => twin.disconnect());
+
+    const expected = Buffer.from([0xe9]);
+    for (const one of [own, twin]) {
+      for (const name of ['fromOptionBuffer', 'definedBuffer']) {
+        assert.deepEqual(await one[name](0), expected);
+        await one.script('FLUSH');
+        assert.deepEqual(await one[name](0), expected);
+        for (const batch of [one.pipeline(), one.multi()])
+          assert.deepEqual(await batch[name](0).exec(), [[null, expected]]);
+      }
+    }
+  });
+
   it('are available through withOptions()', async () => {
     assert.equal(await client.withOptions({ retry: 'never' }).count('n', 5), 5);
   });
@@ -79,8 +102,8 @@ describe('scripts', () => {
   });
 
   const WRONG = {
-    'a lua that is not a string': ['x', { lua: 1 }, /script 'x' needs a string as lua, not number/],
-    'a missing definition': ['x', undefined, /script 'x' needs a string as lua, not undefined/],
+    'a number as lua': ['x', { lua: 1 }, /script 'x' needs a string or a Buffer as lua, not number/],
+    'a missing definition': ['x', undefined, /script 'x' needs a string or a Buffer as lua, not undefined/],
     'a negative number of keys': ['x', { lua: '', numberOfKeys: -1 }, /numberOfKeys/],
     'the name of a client method': ['disconnect', { lua: '' }, /property of the client/]
   };

@@ -53,6 +53,7 @@ const FORMS = {
     ['/run/redis.sock', /only in code/],
     ['unix:///run/redis.sock', /only in code/],
     ['rediss://redis', /ENABLE_JAMBONES_REDIS_TLS=1/, { host: 'rediss://redis' }],
+    ['valkeys://redis', /ENABLE_JAMBONES_REDIS_TLS=1/, { host: 'valkeys://redis' }],
     ...[`\${REDIS_HOST}`, '$(REDIS_HOST)', '<host>:6380', '{{.Values.host}}'].map((typed) => [
       typed,
       /an unexpanded placeholder/,

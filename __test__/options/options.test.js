@@ -221,6 +221,20 @@ describe('connection options', () => {
     assert.match(await client.client('info'), / db=1 /);
   });
 
+  it('use TLS if the scheme of the URL is rediss: or valkeys:', () => {
+    const schemes = { redis: false, rediss: true, valkey: false, valkeys: true, VALKEYS: true };
+    for (const [scheme, usesTls] of Object.entries(schemes)) {
+      const url = `${scheme}://:secret@redis.test:6380/2`;
+      for (const args of [[url], [{ url }]]) {
+        const { host, port, db, password, tls } = new Redis(...args, { lazyConnect: true }).options;
+        assert.deepEqual(
+          [host, port, db, password, Boolean(tls)],
+          ['redis.test', 6380, 2, 'secret', usesTls]
+        );
+      }
+    }
+  });
+
   it('override the parts of url, unless they are not set', () => {
     const partsWith = (options) => {
       const client = new Redis({ url: 'rediss://:secret@redis.test:6380', lazyConnect: true, ...options });

@@ -5,6 +5,9 @@ const { isEmptyValue } = require('./empty-values');
 const { copyOptions } = require('./inherited');
 const { CLIENT } = require('./table');
 
+const PLAIN_SCHEMES = ['redis:', 'valkey:'];
+const TLS_SCHEMES = ['rediss:', 'valkeys:'];
+
 /**
  * Parses the constructor arguments of ioredis: a port, a host and options, each optional; a URL; the path of
  * a Unix socket; or an options object.
@@ -75,9 +78,12 @@ function fromSocketPath(text) {
 function fromUrl(text) {
   if (!text) return {};
   const url = parse(text);
-  const secure = url.protocol === 'rediss:';
-  if (!secure && url.protocol !== 'redis:' && url.protocol !== 'valkey:') {
-    throw new ConfigurationError('the URL', `begins with ${url.protocol}, but redis: or rediss: is expected`);
+  const secure = TLS_SCHEMES.includes(url.protocol);
+  if (!secure && !PLAIN_SCHEMES.includes(url.protocol)) {
+    throw new ConfigurationError(
+      'the URL',
+      `begins with ${url.protocol}, but redis:, rediss:, valkey: or valkeys: is expected`
+    );
   }
   checkQuery(url);
 

@@ -32,6 +32,7 @@ const TELLING = [
   '://',
   'tcp://',
   'redis://',
+  'valkeys://',
   '%zz',
   '%00',
   '%40',

@@ -7,7 +7,7 @@ const { throughTheClient } = require('./oracle');
 
 /** @typedef {import('./generate').Random} Random */
 
-const SCHEMES = ['redis', 'rediss', 'valkey', 'REDIS'];
+const SCHEMES = ['redis', 'rediss', 'valkey', 'valkeys', 'REDIS', 'VALKEYS'];
 const OPTIONS = [
   'db',
   'family',

@@ -1,6 +1,7 @@
 'use strict';
 
 const { createHash } = require('node:crypto');
+const { isUint8Array } = require('node:util').types;
 const { performance } = require('../../clock');
 const { commandArguments } = require('../../commands/arguments');
 const table = require('../../commands/command-table');
@@ -20,7 +21,12 @@ const { coreOf, deriveHandle, stateOf } = require('../handle');
 class Script {
   /** @param {Definition} definition */
   constructor({ lua, numberOfKeys, readOnly }) {
-    this.lua = lua;
+    /**
+     * Bytes are not decoded, because a script need not be valid UTF-8. They are copied, so that they keep
+     * matching the digest.
+     * @type {string | Buffer}
+     */
+    this.lua = typeof lua === 'string' ? lua : Buffer.from(lua);
     this.numberOfKeys = numberOfKeys;
     // A read-only script can be retried, and need not wait during a failover.
     this.flags = SCRIPT | (readOnly ? IDEMPOTENT : WRITE);
@@ -142,7 +148,8 @@ const isReplaceable = (name) => Object.hasOwn(table, name) || name === 'ref' || 
 function checkDefinition(client, name, definition) {
   const invalid = (/** @type {string} */ what) => new ConfigurationError(`script '${name}'`, what);
   const { lua, numberOfKeys: keys } = definition ?? {};
-  if (typeof lua !== 'string') throw invalid(`needs a string as lua, not ${typeof lua}`);
+  if (typeof lua !== 'string' && !isUint8Array(lua))
+    throw invalid(`needs a string or a Buffer as lua, not ${typeof lua}`);
   if (keys !== undefined && keys !== null && !(Number.isInteger(keys) && keys >= 0)) {
     throw invalid(`has numberOfKeys ${keys}, but a non-negative integer is expected`);
   }

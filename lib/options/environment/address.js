@@ -68,7 +68,8 @@ function parseAddress(variable, value) {
 /** @param {string} value */
 function adviceFor(value) {
   if (/^\d+$/.test(value)) return 'A port belongs in JAMBONES_REDIS_PORT.';
-  if (/^rediss:/i.test(value)) return 'For TLS, set ENABLE_JAMBONES_REDIS_TLS=1, and give only the host.';
+  if (/^(?:redis|valkey)s:/i.test(value))
+    return 'For TLS, set ENABLE_JAMBONES_REDIS_TLS=1, and give only the host.';
   if (/^(?:unix:|\/)/i.test(value)) return 'The path of a Unix socket can be given only in code: { path }.';
   if (BARE_IPV6.test(value)) return 'Put the IPv6 address in brackets: [::1]:6379.';
   if (/[/@]/.test(value)) return 'Set the host, the port and the credentials in separate variables.';
