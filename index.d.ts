@@ -14,10 +14,10 @@ import type { ConnectionOptions } from 'node:tls';
  * console.log(await retrieveKey('greeting')); // hello
  * await client.quit();
  *
- * @param opts Client options or a URL. If this is `undefined`, `null` or `{}`, the options come from
- *   environment variables such as `JAMBONES_REDIS_HOST`. Otherwise those variables are ignored.
+ * @param opts The options of the client, or a URL. If this is `undefined`, `null` or `{}`, the options come
+ *   from environment variables such as `JAMBONES_REDIS_HOST`. Otherwise those variables are ignored.
  * @param logger A pino logger, or an object with any of the methods `debug`, `info` and `error`.
- * @param ignored Has no effect.
+ * @param ignored This argument has no effect.
  * @throws ConfigurationError if a required setting is missing or a value is rejected.
  */
 declare function createHelpers(
@@ -32,7 +32,7 @@ declare namespace createHelpers {
 
   // ---- helpers ---------------------------------------------------------------------------------------------
 
-  /** The helpers' logger. */
+  /** The logger to which the helper functions write. */
   export interface Logger {
     // biome-ignore lint/suspicious/noExplicitAny: pino's first argument is an object or a string
     debug?(...args: any[]): void;
@@ -55,15 +55,18 @@ declare namespace createHelpers {
     | 'queued';
 
   /**
-   * A call record. Values are stored as strings. Properties that are null, undefined or objects are not
-   * stored.
+   * The record of a phone call. Redis stores its values as strings. Properties that are null, undefined or
+   * objects are not stored.
    */
   export interface CallInfo {
     callSid: string;
     /** The SIP Call-ID. */
     callId: string;
     accountSid: string;
-    /** The SIP status code. The number 100 (not the string) adds the call to the set of active calls. */
+    /**
+     * The SIP status code. If it is the number 100, `updateCallStatus` adds the call to the set of active
+     * calls. The string `'100'` does not have that effect.
+     */
     sipStatus: number;
     callStatus: CallStatus;
     /** Other own enumerable properties are stored too. */
@@ -80,22 +83,25 @@ declare namespace createHelpers {
     callStatus?: string;
   }
 
-  /** A queue's name (its key after the last `:`) and length. */
+  /** The name and the length of a queue. The name is the part of its key after the last `:`. */
   export interface NamedLength {
     name: string;
     length: number;
   }
 
-  /** Stops `monitorSet`. */
+  /** The function that `monitorSet` resolves to. Call it to stop the monitoring. */
   export type StopMonitoring = (() => void) & Disposable;
 
   /**
    * The client and the helper functions.
    *
-   * Unless its description says otherwise, a helper whose command fails logs the error and resolves to
-   * `undefined`, and `null` means that the value does not exist. A retried write may return false or 0
-   * although it took effect. With `stringNumbers`, integers from Redis are strings. With `keyPrefix`, the
-   * helpers cannot list conferences or queues.
+   * If the command of a helper fails, the helper logs the error and resolves to `undefined`. A result of
+   * `null` means that the value does not exist. Both rules apply unless the description of the helper says
+   * otherwise.
+   *
+   * If the client has sent a write again after a lost connection, the helper may return false or 0 although
+   * the write took effect. With the option `stringNumbers`, the helpers return the integers from Redis as
+   * strings. With the option `keyPrefix`, they cannot list conferences or queues.
    *
    * @example
    * const { client, pushBack, popFront, monitorSet } = createHelpers();
@@ -109,40 +115,49 @@ declare namespace createHelpers {
     client: Redis;
 
     /**
-     * Creates or updates a call. The call expires after `JAMBONES_MAX_CALL_LIFETIME` seconds, or after
-     * `JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED` seconds if `sipStatus` is 200 or higher. The argument
-     * `serviceUrl` is stored only if `sipStatus` is 100. Returns false if storing the call fails.
+     * Creates or updates the record of a call. The record expires after `JAMBONES_MAX_CALL_LIFETIME` seconds.
+     * If `sipStatus` is 200 or higher, it expires after `JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED` seconds
+     * instead. The argument `serviceUrl` is stored only if `sipStatus` is 100. Returns false if storing the
+     * call fails.
      */
     updateCallStatus(callInfo: CallInfo, serviceUrl?: string): Promise<boolean>;
     /** Returns the fields of a call. */
     retrieveCall(accountSid: string, callSid: string): Promise<Record<string, string> | null | undefined>;
     /**
-     * Deletes a call and removes it from the set of active calls. Returns false if it did not exist, or if
-     * deleting it fails.
+     * Deletes a call and removes it from the set of active calls. Returns false if the call did not exist, or
+     * if deleting it fails.
      */
     deleteCall(accountSid: string, callSid: string): Promise<boolean>;
     /**
-     * Returns an account's calls that are in the set of active calls, ordered by the time at which they were last added to it. After an error, it
-     * returns those read so far.
+     * Returns the calls of an account that are in the set of active calls. They are ordered by the time at
+     * which they were last added to that set. If an error occurs, the helper returns the calls that it has
+     * read so far.
      */
     listCalls(query: string | CallQuery): Promise<Record<string, string>[]>;
     /**
-     * Removes expired calls from the set of active calls and returns their number. Returns undefined if
-     * another purge holds the lock. After an error, the number may be too low.
+     * Removes expired calls from the set of active calls and returns their number. Only one purge runs at a
+     * time, so the helper returns undefined if another purge holds the lock. If an error occurs, the number
+     * may be too low.
      */
     purgeCalls(): Promise<number | undefined>;
-    /** Returns the call counters of an account, with the number 0 for a missing counter. */
+    /**
+     * Returns the counters of the inbound and outbound calls of an account, as strings. If a counter does not
+     * exist, its value is the number 0.
+     */
     getCallCount(accountSid: string): Promise<{ inbound: string | 0; outbound: string | 0 } | undefined>;
     /** Returns the keys of an account's conferences and their waiting lists. */
     listConferences(accountSid: string, glob?: string | null): Promise<string[] | undefined>;
-    /** Returns the names and lengths of an account's queues, which must all be lists. */
+    /** Returns the names and lengths of an account's queues. All of those queues must be Redis lists. */
     listQueues(accountSid: string, glob?: string | null): Promise<NamedLength[] | undefined>;
-    /** Like `listQueues`, but all queues must be sorted sets. Rejects if it cannot read a length. */
+    /**
+     * Returns the names and lengths of an account's priority queues. All queues of the account must be sorted
+     * sets. The helper rejects if it cannot read the length of a queue.
+     */
     listSortedSets(accountSid: string, glob?: string | null): Promise<NamedLength[] | undefined>;
 
     /**
-     * Creates or replaces a set, and returns the number of members. An empty list of members is an error, which
-     * leaves an existing set unchanged.
+     * Creates or replaces a set, and returns the number of members. If the list of members is empty, the
+     * helper treats that as an error, and leaves an existing set unchanged.
      */
     createSet(name: string, members: Iterable<Value>): Promise<number | undefined>;
     /** Adds members to a set. Returns the number of new members. */
@@ -150,7 +165,7 @@ declare namespace createHelpers {
       name: string,
       members: Value | readonly Value[] | ReadonlySet<Value>
     ): Promise<number | undefined>;
-    /** Removes members from a set, and returns how many existed. */
+    /** Removes members from a set, and returns how many of them were in the set. */
     removeFromSet(
       name: string,
       members: Value | readonly Value[] | ReadonlySet<Value>
@@ -160,9 +175,10 @@ declare namespace createHelpers {
     /** Returns 1 if the set contains the member, otherwise 0. */
     isMemberOfSet(name: string, member: Value): Promise<0 | 1 | undefined>;
     /**
-     * Polls a set, and calls `callback` with its members after the first successful read and whenever it
-     * finds a change. `interval` is in seconds, and is raised to at least 10 unless `NODE_ENV` is `test`.
-     * Rejects unless `interval` is an integer and `callback` is a function.
+     * Reads a set every `interval` seconds. The helper calls `callback` with the members after the first
+     * successful read, and again whenever they have changed. It raises an interval below 10 seconds to 10,
+     * unless `NODE_ENV` is `test`. It rejects if `interval` is not an integer, or if `callback` is not a
+     * function.
      */
     monitorSet(
       name: string,
@@ -171,77 +187,89 @@ declare namespace createHelpers {
     ): Promise<StopMonitoring>;
 
     /**
-     * Creates a hash and returns true. If the key exists, it only renews the expiry (in seconds) and returns
-     * false. Without fields, it does nothing and returns false. Rejects on an error.
+     * Creates a hash and returns true. `expiry` is in seconds. If the key already exists, the helper only
+     * renews its expiry, and returns false. If `obj` has no fields, the helper does nothing and returns
+     * false. It rejects if an error occurs.
      */
     createHash(key: string, obj: object | string, expiry?: number | string): Promise<boolean>;
     /** Returns the fields of a hash. */
     retrieveHash(key: string): Promise<Record<string, string> | null | undefined>;
     /**
-     * Registers an IP address as a gateway of a carrier for `ttlSeconds`, and returns true. All gateways at
-     * an address expire at most two hours after the last registration there. Rejects on an error, except that
-     * it only logs an error inside its transaction, such as WRONGTYPE.
+     * Registers an IP address as a gateway of a carrier for `ttlSeconds`, and returns true. Whatever their
+     * `ttlSeconds`, all gateways at an IP address expire at most two hours after the last registration for
+     * that address. The helper rejects if an error occurs. But if a single command inside its transaction
+     * fails, as with WRONGTYPE, it only logs that error.
      */
     createEphemeralGateway(ipAddress: string, voipCarrierSid: string, ttlSeconds: number): Promise<boolean>;
-    /** Deletes an ephemeral gateway. Returns true if it existed. Rejects on an error. */
+    /**
+     * Deletes an ephemeral gateway. Returns true if the gateway existed. The helper rejects if an error
+     * occurs.
+     */
     deleteEphemeralGateway(ipAddress: string, voipCarrierSid: string): Promise<boolean>;
     /**
-     * Returns the SIDs of the carriers that have an unexpired gateway at this IP address. Rejects on an
-     * error.
+     * Returns the SIDs of the carriers that have an unexpired gateway at this IP address. The helper rejects
+     * if an error occurs.
      */
     queryEphemeralGateways(ipAddress: string): Promise<string[]>;
 
-    /** Sets a key, with an optional expiry. */
+    /** Sets the value of a key. If `expirySeconds` is given, the key expires after that time. */
     addKey(key: string, value: Value, expirySeconds?: number | string): Promise<'OK' | undefined>;
-    /** Sets a key if it does not exist. Returns null if it exists. */
+    /** Sets the value of a key only if the key does not exist. Returns null if the key already exists. */
     addKeyNx(key: string, value: Value, expirySeconds?: number | string): Promise<'OK' | null | undefined>;
     /** Returns the value of a key. */
     retrieveKey(key: string): Promise<string | null | undefined>;
-    /** Deletes a key. Returns false if it did not exist, or on an error. */
+    /** Deletes a key. Returns false if the key did not exist, or if an error occurs. */
     deleteKey(key: string): Promise<boolean>;
-    /** Increments a counter and returns the new value. A positive integer as `expirySeconds` resets the expiry. If Redis rejects that number, it logs the error and still returns the value. */
+    /**
+     * Increments a counter and returns the new value. If `expirySeconds` is a positive integer, each call
+     * sets the expiry of the counter to that time again. If Redis rejects the expiry, the helper logs the
+     * error and still returns the new value.
+     */
     incrKey(key: string, expirySeconds?: number | string): Promise<number | undefined>;
     /** Decrements a counter and returns the new value. */
     decrKey(key: string): Promise<number | undefined>;
     /**
-     * Decrements a counter and returns the new value. If the counter does not exist, it returns 0 and creates
-     * nothing.
+     * Decrements a counter and returns the new value. If the counter does not exist, the helper returns 0 and
+     * does not create it.
      */
     decrKeyIfExists(key: string): Promise<number | undefined>;
 
     /**
-     * Adds an item, as text, to a priority queue. Lower numbers are served first. An omitted or negative
-     * priority counts as 999.
+     * Converts an item to text, and adds it to a priority queue. Items with a lower `priority` are served
+     * first. If `priority` is omitted or negative, the item gets the priority 999.
      */
     addToSortedSet(name: string, item: Value, priority?: number): Promise<number | undefined>;
     /**
-     * Removes and returns the next item of a priority queue. Returns undefined if the queue is empty. It
-     * handles errors like `popFront`.
+     * Removes and returns the next item of a priority queue. Returns undefined if the queue is empty. Like
+     * `popFront`, the helper still returns the item if Redis has removed it and an error occurs afterwards.
      */
     retrieveFromSortedSet(name: string): Promise<string | undefined>;
     /**
-     * Removes and returns the items that match a pattern. Items are stored as `TIMESTAMP:item`, so begin the
-     * pattern with `*`. After an error, it returns the items that it has collected so far.
+     * Removes and returns the items of a priority queue that match a pattern. The queue stores each item as
+     * `TIMESTAMP:item`, so begin the pattern with `*`. If an error occurs, the helper returns the items that
+     * it has collected so far.
      */
     retrieveByPatternSortedSet(name: string, pattern: string): Promise<string[]>;
     /** Returns the length of a priority queue. */
     sortedSetLength(name: string): Promise<number | undefined>;
     /**
-     * Returns the positions of the items that match a pattern, as in `retrieveByPatternSortedSet`. An item
-     * that was removed meanwhile yields null. After an error, it may return an incomplete list.
+     * Returns the positions of the items of a priority queue that match a pattern. The pattern works as in
+     * `retrieveByPatternSortedSet`. If an item is removed while the helper runs, its position is null. If an
+     * error occurs, the list may be incomplete.
      */
     sortedSetPositionByPattern(name: string, pattern: string): Promise<number[] | undefined>;
 
     /** Appends an item to a list. Returns the new length. */
     pushBack(name: string, item: Value): Promise<number | undefined>;
     /**
-     * Removes and returns the first item of a list. After an error that has the item in `reply`, such as
-     * ERR_REDIS_NOT_REPLICATED, it still returns the item.
+     * Removes and returns the first item of a list. Some errors, such as ERR_REDIS_NOT_REPLICATED, occur
+     * after Redis has removed the item, and have the item in their `reply` property. The helper then still
+     * returns the item.
      */
     popFront(name: string): Promise<string | null | undefined>;
     /** Returns the length of a list. */
     lengthOfList(name: string): Promise<number | undefined>;
-    /** Removes all occurrences of an item from a list, and returns their number. */
+    /** Removes all occurrences of an item from a list, and returns how many it has removed. */
     removeFromList(name: string, item: Value): Promise<number | undefined>;
     /** Returns the index of an item in a list, or -1 if it is absent. */
     getListPosition(name: string, item: string): Promise<number | undefined>;
@@ -284,247 +312,346 @@ declare namespace createHelpers {
   export interface RedisOptions {
     // Generated by scripts/generate-options.js from lib/options/table.js.
     /**
-     * `redis[s]://[[user]:password@]host[:port][/db][?option=value]`. Other options that are set override its
-     * parts.
+     * The address of the server as a URL, in the form
+     * `redis://[[user]:password@]host[:port][/db][?option=value]`. The scheme `rediss:` enables TLS. The
+     * schemes `valkey:` and `valkeys:` mean the same as `redis:` and `rediss:`. If you also set an option
+     * such as `password`, it overrides that part of the URL.
      */
     url?: Unchecked;
     /**
-     * Time after which a command fails. Without it, a command waits 60 s for a connection, 15 s while the
-     * server refuses it, and ten minutes for a reply. The helpers' client waits longer while nothing answers
-     * (docs/production.md). Blocking commands and scans can take longer. Range: 1 to 2^31.
+     * The time after which a command that has not finished fails. If you do not set this option, the time
+     * depends on what the command waits for. It waits 60 seconds for a connection, and ten minutes for the
+     * reply of a connected server. If the server refuses the command temporarily, as with `NOREPLICAS`, the
+     * client retries it for 15 seconds. However, a refused write normally fails after only two seconds if a
+     * command that depends on it waits behind it, such as a read of the same key. The client that the helper
+     * functions use waits longer while no server answers (docs/production.md). Blocking commands and scans
+     * can take longer than the deadline. Range: 1 to 2^31.
      */
     commandDeadline?: number | undefined;
     /**
-     * Gives a paused or busy server more time to reply. It is never below `commandDeadline`. Without
-     * `commandDeadline`, a value that you set also limits the wait for a connection, and is at least 15 s.
-     * Range: 1 to 2^31. Default: `commandDeadline`, or else ten minutes (helpers: 20).
+     * How long a command waits for the reply of a connected server. Use it to give a paused or busy server
+     * more time than `commandDeadline` allows. If it is lower than `commandDeadline`, the client uses
+     * `commandDeadline` instead. If you set this option without `commandDeadline`, it also limits how long a
+     * command waits for a connection, and the client raises a value below 15 seconds to 15 seconds. Range: 1
+     * to 2^31. Default: `commandDeadline`, or else 10 minutes (20 minutes for the helper functions).
      */
     answerDeadline?: number | undefined;
     /**
-     * Which commands are retried after a lost connection (docs/reliability.md): `'idempotent'`, `'always'` or
-     * `'never'`. Subscriptions and blocking commands can be retried despite `'never'`. Default: `idempotent`.
+     * Decides which commands the client sends again if the connection is lost (docs/reliability.md) before
+     * their reply arrives. With `'idempotent'`, it retries the commands that are safe to run twice, such as
+     * `GET` and `SET`. With `'always'`, it also retries commands such as `INCR`, which may then run twice.
+     * `'never'` turns these retries off, although the client can still retry subscriptions and blocking
+     * commands. Default: `idempotent`.
      */
     retry?: Retry | undefined;
     /**
-     * `'early'` uses a promoted replica at once. `'announced'` waits about a second longer for the Sentinels,
-     * so a planned failover loses that second's writes (docs/reliability.md). Default: `early`.
+     * Decides when the client switches to the new master in a failover. With `'early'`, it uses the replica
+     * as soon as that has been promoted. With `'announced'`, it waits until the Sentinels announce the new
+     * master, which takes about a second longer. A planned failover then loses the writes of that second
+     * (docs/reliability.md). Default: `early`.
      */
     followPromotion?: 'early' | 'announced' | undefined;
     /**
-     * How long writes wait for each step of a promotion. If it stalls, they continue on the old master.
-     * Range: 0 to 60000. Default: `3000`.
+     * While the Sentinels promote a replica, the client holds writes back. This option limits how long it
+     * holds them for each step of the promotion. If a step takes longer, the client sends the writes to the
+     * old master. Range: 0 to 60000. Default: `3000`.
      */
     holdLimit?: number | undefined;
     /**
-     * Interval between checks of the node. Without Sentinels, set it to check an idle connection too. Range:
-     * 20 to 600000. Default: 500 with Sentinels, otherwise 5000.
+     * The time between the checks with which the client tests its Redis server. Without Sentinels, the client
+     * checks an idle connection only if you set this option. Range: 20 to 600000. Default: 500 with
+     * Sentinels, otherwise 5000.
      */
     heartbeatInterval?: number | undefined;
     /**
-     * After this long without an awaited reply, the client checks whether the node is alive. Blocking
-     * commands do not count. Range: 50 to 600000. Default: `1000`.
+     * If the client has waited this long for a reply and has received none, it checks whether the server is
+     * still alive. Waiting for a blocking command, such as `BLPOP`, does not start this check. Range: 50 to
+     * 600000. Default: `1000`.
      */
     suspectAfter?: number | undefined;
     /**
-     * Timeout for a Sentinel's connection and replies. By default, the client skips a Sentinel after 400 ms
-     * plus four round trips, and disconnects after 10 s. Range: 10 to 60000.
+     * How long the client waits for a Sentinel to accept a connection or to reply. If you do not set this
+     * option, the client continues without a Sentinel that has not replied after 400 ms plus four network
+     * round trips, and closes the connection to it after 10 seconds. Range: 10 to 60000.
      */
     sentinelTimeout?: number | undefined;
     /**
-     * The delay between connection attempts starts at zero, and grows by this amount. Range: 1 to 60000.
-     * Default: `50`.
+     * The amount by which the delay between connection attempts grows. The first delay is zero, and each
+     * further failure adds this amount. Range: 1 to 60000. Default: `50`.
      */
     reconnectDelay?: number | undefined;
-    /** Longest delay between connection attempts. Range: 1 to 600000. Default: `2000`. */
+    /** The longest delay between two connection attempts. Range: 1 to 600000. Default: `2000`. */
     reconnectDelayMax?: number | undefined;
     /**
-     * How many commands can wait while Redis is unreachable, failing over, silent (docs/reliability.md) or
-     * refusing writes. Further ones fail with `ERR_REDIS_QUEUE_FULL`. A transaction or a run of pipelined
-     * reads can count as one. With blocking commands, more can wait. Range: 0 to 2^31. Default: no limit.
+     * How many commands can wait in the client while Redis is unreachable, is failing over, does not reply
+     * (docs/reliability.md) or refuses writes. When the limit is reached, further commands fail with
+     * `ERR_REDIS_QUEUE_FULL`. A transaction can count as one command, and so can consecutive reads in a
+     * pipeline. If the app uses blocking commands, more commands than this can wait. Range: 0 to 2^31.
+     * Default: no limit.
      */
     queueMaxCommands?: number | undefined;
-    /** Like `queueMaxCommands`, in bytes. Range: 0 to 2^53 - 1. Default: `268435456`. */
+    /**
+     * How many bytes the waiting commands can have in total. The limit applies in the same situations as
+     * `queueMaxCommands`, and causes the same error. Range: 0 to 2^53 - 1. Default: `268435456`.
+     */
     queueMaxBytes?: number | undefined;
     /**
-     * A write resolves only after this many replicas have it (docs/reliability.md). Range: 0 to 100. Default:
-     * `0`.
+     * The number of replicas that must have received a write (docs/reliability.md) before the client reports
+     * the write as successful. With 0, the client does not wait for replicas. Range: 0 to 100. Default: `0`.
      */
     waitReplicas?: number | undefined;
-    /** How long a write waits for `waitReplicas`. Range: 1 to 60000. Default: `1000`. */
+    /**
+     * How long the client waits for the replicas that `waitReplicas` requires to confirm a write. Range: 1 to
+     * 60000. Default: `1000`.
+     */
     waitTimeout?: number | undefined;
-    /** If false, `WATCH` works as in ioredis (docs/compatibility.md). Default: `true`. */
+    /**
+     * By default, several callers can use `WATCH` on one client, which tries to keep their watched keys
+     * apart. If this option is false, `WATCH` belongs to the connection, as in ioredis
+     * (docs/compatibility.md). Default: `true`.
+     */
     sharedWatch?: boolean | undefined;
     /**
-     * Interval between calls of a password function. With 0, only new connections call it. Range: 0 to 2^31 -
-     * 1. Default: 10 s, or 1 s for a password file.
+     * If the password comes from a function or a file, the client fetches it again at this interval, to
+     * notice a new password. With 0, the client fetches it only when it opens a connection. Range: 0 to 2^31
+     * - 1. Default: 10 s, or 1 s for a password file.
      */
     passwordRefreshInterval?: number | undefined;
     /**
-     * Slower non-blocking commands cause a warning, and appear in `stats().slow` (docs/api.md). 0 disables
-     * this. Range: 0 to 2^31. Default: `0`.
+     * A command that takes longer than this causes a warning, and appears in `stats().slow` (docs/api.md).
+     * Blocking commands are not reported. The value 0 turns these reports off. Range: 0 to 2^31. Default:
+     * `0`.
      */
     slowCommand?: number | undefined;
-    /** Host name or IP address. Default: `localhost`. */
+    /** The host name or IP address of the Redis server. Default: `localhost`. */
     host?: string | undefined;
-    /** TCP port. Range: 1 to 65535. Default: `6379`. */
+    /** The TCP port of the Redis server. Range: 1 to 65535. Default: `6379`. */
     port?: Unchecked;
-    /** Unix domain socket, used instead of `host` and `port`, and without TLS. */
+    /**
+     * The path of a Unix domain socket. The client connects to it instead of `host` and `port`, and does not
+     * use TLS there.
+     */
     path?: string | undefined;
     /**
-     * IP version: 4, 6 (also `'IPv4'`, `'IPv6'`), or 0 for either. With 0, a failed lookup is repeated for
-     * IPv4 alone. Default: `0`.
+     * The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, if the DNS
+     * lookup of a host name fails, the client repeats it for IPv4 addresses alone. Default: `0`.
      */
     family?: Unchecked;
-    /** ACL user for the data nodes. */
+    /**
+     * The ACL user with which the client logs in to the data nodes, which are the master and its replicas.
+     */
     username?: string | undefined;
-    /** Password for the data nodes: a string, or a function (docs/configuration.md), which can be async. */
+    /**
+     * The password for the data nodes. It is a string, or a function that returns the current password
+     * (docs/configuration.md). The function can be async.
+     */
     password?: Unchecked;
-    /** Database number. Range: 0 to 2^31. Default: `0`. */
+    /** The number of the database that the client selects. Range: 0 to 2^31. Default: `0`. */
     db?: number | undefined;
-    /** Enables TLS for the data nodes, with these options (docs/options.md) or `{}`. */
+    /**
+     * Enables TLS for the connections to the data nodes. The value is an object with TLS options
+     * (docs/options.md), or `{}` for the default settings.
+     */
     tls?: (Omit<TlsOptions, 'key'> & Pick<ConnectionOptions, 'key'>) | undefined;
-    /** Name in `CLIENT LIST`. An invalid name is ignored. */
+    /** The name under which `CLIENT LIST` shows the connection. The client ignores an invalid name. */
     connectionName?: string | undefined;
-    /** Omits `CLIENT SETINFO`. Default: `false`. */
+    /**
+     * If this is true, the client does not send `CLIENT SETINFO`, which tells the server the name and version
+     * of this library. Default: `false`.
+     */
     disableClientInfo?: boolean | undefined;
     /**
-     * Printable ASCII without spaces. From Redis 7.2 on, `CLIENT LIST` shows the library as
-     * `jambonz-redis-native(TAG)`.
+     * A tag that the client adds to the name of this library. From Redis 7.2 on, `CLIENT LIST` then shows the
+     * library as `jambonz-redis-native(TAG)`. The tag must consist of printable ASCII characters without
+     * spaces.
      */
     clientInfoTag?: string | undefined;
     /**
-     * Timeout for connecting to a data node, including TLS and authentication. 0 disables it. Range: 0 to
-     * 2^31. Default: `10000`.
+     * How long one attempt to connect to a data node may take, including the TLS handshake and the login.
+     * With 0, there is no limit. Range: 0 to 2^31. Default: `10000`.
      */
     connectTimeout?: number | undefined;
     /**
-     * Idle time before TCP keepalive probes to a data node start. Ten failed probes, one second apart, close
-     * the connection. 0 means 5 s, because a subscriber can be idle for hours. Range: 0 to 2^31. Default:
-     * `0`.
+     * How long a connection to a data node is idle before the operating system starts to send TCP keepalive
+     * probes. It sends them one second apart, and closes the connection if ten of them fail. The value 0
+     * means 5 seconds and does not turn the probes off, because the connection of a subscriber can be idle
+     * for hours. Range: 0 to 2^31. Default: `0`.
      */
     keepAlive?: number | undefined;
-    /** Sets `TCP_NODELAY`. Default: `true`. */
+    /**
+     * If this is true, the client sets `TCP_NODELAY`, so that the operating system sends small packets
+     * without delay. Default: `true`.
+     */
     noDelay?: boolean | undefined;
-    /** Alias of `suspectAfter`. Silence alone does not close the connection. */
+    /**
+     * This is another name for `suspectAfter`. The client does not close a connection only because the server
+     * has been silent for this long.
+     */
     socketTimeout?: number | undefined;
-    /** Alias of `commandDeadline`, counted from the call. */
+    /**
+     * This is another name for `commandDeadline`. The time counts from the moment at which the app calls the
+     * command.
+     */
     commandTimeout?: number | undefined;
     /**
-     * Prefix for keys. As in ioredis, it does not apply to match patterns, or to unknown commands such as
-     * `JSON.GET`.
+     * The client puts this prefix before the keys of each command. As in ioredis, it does not add the prefix
+     * to match patterns, or to the keys of commands that it does not know, such as `JSON.GET`.
      */
     keyPrefix?: Unchecked;
-    /** Connects only at the first command or `connect()`. Default: `false`. */
+    /**
+     * If this is true, the client does not connect until the app calls its first command or `connect()`.
+     * Default: `false`.
+     */
     lazyConnect?: boolean | undefined;
-    /** If false, commands fail with `ERR_REDIS_OFFLINE` while disconnected. Default: `true`. */
+    /**
+     * By default, commands wait while the client has no connection. If this is false, they fail with
+     * `ERR_REDIS_OFFLINE` instead. Default: `true`.
+     */
     enableOfflineQueue?: boolean | undefined;
     /**
-     * If false, the client can send `SCRIPT KILL` to a `BUSY` server. This needs `db: 0`, because such a
-     * server rejects `SELECT`. Default: `true`.
+     * By default, the client does not finish connecting to a server that replies `BUSY` because a script is
+     * running. Set this to false for a client that must send `SCRIPT KILL` to such a server. That client also
+     * needs `db: 0`, because a busy server rejects `SELECT`. Default: `true`.
      */
     enableReadyCheck?: boolean | undefined;
     /**
-     * Function from the number of consecutive failures to the next delay. A result other than a number closes
-     * the client, as does `retryStrategy: null`. A Sentinel failover ends the delay early. Default: see
-     * `reconnectDelay`.
+     * A function that decides when the client tries to connect again. It receives the number of consecutive
+     * failures, and returns the delay before the next attempt. If it returns anything other than a number,
+     * the client closes. With `retryStrategy: null`, the client also closes instead of reconnecting. If the
+     * Sentinels fail over during a delay, the client does not wait for the end of that delay. Default: the
+     * delays that `reconnectDelay` describes.
      */
     retryStrategy?: ((failures: number) => unknown) | null | undefined;
     /**
-     * With N, queued commands fail with `MaxRetriesPerRequestError` after every N + 1 consecutive connection
-     * failures, including a lost connection. With `null` or `false`, commands wait up to 24 days for a
-     * connection and a reply. The queue limits, and deadlines that you set, still apply. Default: no limit
-     * (ioredis: 20).
+     * If this is a number N, the waiting commands fail with `MaxRetriesPerRequestError` each time that the
+     * connection has failed N + 1 times in a row. Losing an established connection counts as one failure. If
+     * this is `null` or `false`, commands wait up to 24 days for a connection and for a reply. The queue
+     * limits, and any deadlines that you set, still apply. Default: no limit (20 in ioredis).
      */
     maxRetriesPerRequest?: number | null | undefined;
     /**
-     * Function that receives an error reply. `true` or 1 reconnects; 2 also retries a command outside a
-     * transaction. It sees refusals such as `READONLY` only after the client's retries. It is not called for
-     * subscriptions, `AUTH`, `SELECT`, or blocking commands outside a transaction.
+     * A function that the client calls with an error reply from the server. If it returns `true` or 1, the
+     * client reconnects. If it returns 2, the client reconnects and also sends the command again, unless the
+     * command is part of a transaction. The client first retries temporary refusals such as `READONLY` by
+     * itself, and calls the function only after those retries. It does not call the function for errors of
+     * subscriptions, `AUTH` or `SELECT`, or of blocking commands outside a transaction.
      */
     reconnectOnError?: ((error: ReplyError) => boolean | 0 | 1 | 2) | null | undefined;
-    /** `false` means `retry: 'never'`. Default: `true`. */
+    /** Setting this to false has the same effect as `retry: 'never'`. Default: `true`. */
     autoResendUnfulfilledCommands?: boolean | undefined;
-    /** Restores subscriptions after a reconnection. Default: `true`. */
+    /**
+     * If this is true, the client subscribes to its channels again after it has reconnected. Default: `true`.
+     */
     autoResubscribe?: boolean | undefined;
     /**
-     * A blocking pop or read with timeout 0 resolves to null at most this long after the call. So does one
-     * that is called without a connection. Others do so after their timeout plus `blockingTimeoutGrace`.
-     * Without this option, a command fails after its nonzero timeout plus the deadline.
+     * Makes a blocking pop or read, such as `BLPOP` or `XREAD BLOCK`, resolve to `null` if the server does
+     * not reply in time. If the command has the timeout 0, which means that it would wait forever, it
+     * resolves to `null` at most `blockingTimeout` after the call. The same limit applies to a command that
+     * is called while the client has no connection. Any other command resolves to `null` after its own
+     * timeout plus `blockingTimeoutGrace`. If you do not set this option, a command whose timeout is not 0
+     * fails with an error if it has no reply after its own timeout plus the command deadline.
      */
     blockingTimeout?: number | undefined;
-    /** Extra time for a reply, with `blockingTimeout`. Default: 100. */
+    /**
+     * How much longer than a blocking command's own timeout the client waits for the reply. This option
+     * applies only if `blockingTimeout` is set. Default: 100.
+     */
     blockingTimeoutGrace?: number | undefined;
     /**
-     * Sends `READONLY` on connecting. Without Sentinels, the client then neither warns about a replica nor
-     * prefers the master among a host's addresses. Default: `false`.
+     * If this is true, the client sends `READONLY` when it connects. Without Sentinels, it then does not warn
+     * if its server is a replica. It also no longer prefers the master if the host name has several
+     * addresses. Default: `false`.
      */
     readOnly?: boolean | undefined;
-    /** Starts in monitor mode, like `monitor()`. Default: false. */
+    /**
+     * If this is true, the client starts in monitor mode, like the client that `monitor()` returns. Default:
+     * false.
+     */
     monitor?: boolean | undefined;
-    /** Returns integers as strings. Default: `false`. */
+    /** If this is true, the client returns integer replies as strings. Default: `false`. */
     stringNumbers?: boolean | undefined;
-    /** Most error stacks show the calling code. This slows down every command. Default: `false`. */
+    /**
+     * If this is true, the stack traces of most errors show the code that called the command. This slows down
+     * every command. Default: `false`.
+     */
     showFriendlyErrorStack?: boolean | undefined;
-    /** Lua scripts by name, each passed to `defineCommand()`. */
+    /**
+     * An object that maps names to the definitions of Lua scripts. The client passes each of them to
+     * `defineCommand()`, which adds the script as a method.
+     */
     scripts?: Record<string, ScriptDefinition> | undefined;
-    /** Sentinels as `{host, port}`, with the default port 26379. The client discovers the others. */
+    /**
+     * A list of Sentinel addresses, each as `{host, port}`. The default port is 26379. The client asks these
+     * Sentinels for the addresses of the other Sentinels.
+     */
     sentinels?: Array<{ host?: string; port?: Unchecked; family?: number }> | null | undefined;
-    /** Master group, as named in `sentinel monitor`. Required with `sentinels`. */
+    /**
+     * The name under which the Sentinels know the master, as in their `sentinel monitor` line. This option is
+     * required with `sentinels`.
+     */
     name?: string | undefined;
     /**
-     * `'slave'` (also `'replica'`, `'slave-master'`) reads from a replica, or from the master if none is
-     * healthy. Default: `master`.
+     * With `'slave'`, the client reads from a replica instead of the master. If no replica is healthy, it
+     * reads from the master. The values `'replica'` and `'slave-master'` mean the same. Default: `master`.
      */
     role?: 'master' | 'replica' | 'slave' | 'slave-master' | undefined;
-    /** ACL user for the Sentinels. */
+    /** The ACL user with which the client logs in to the Sentinels. */
     sentinelUsername?: string | undefined;
-    /** Like `password`, for the Sentinels. */
+    /** The password for the Sentinels. Like `password`, it is a string or a function. */
     sentinelPassword?: Unchecked;
-    /** Like `tls`, for the Sentinels. */
+    /** Enables TLS for the connections to the Sentinels. It takes the same options as `tls`. */
     sentinelTLS?: (Omit<TlsOptions, 'key'> & Pick<ConnectionOptions, 'key'>) | undefined;
-    /** Alias of `sentinelTimeout`. */
+    /** This is another name for `sentinelTimeout`. */
     sentinelCommandTimeout?: number | undefined;
     /**
-     * Like `retryStrategy`, while no Sentinel replies or knows the master group. Default: see
-     * `reconnectDelay`.
+     * A function like `retryStrategy`. The client uses it while no Sentinel replies, or while no Sentinel
+     * knows the master that `name` refers to. Default: the delays that `reconnectDelay` describes.
      */
     sentinelRetryStrategy?: ((failures: number) => unknown) | null | undefined;
-    /** If false, the client uses only the configured Sentinels. Default: `true`. */
+    /**
+     * If this is false, the client uses only the Sentinels that you have configured, and not those that it
+     * could discover. Default: `true`.
+     */
     updateSentinels?: boolean | undefined;
     /**
-     * Maps announced addresses (`host:port`) to reachable ones: an object, or a synchronous function whose
-     * results are cached. The variable takes comma-separated `ANNOUNCED:PORT=REACHABLE:PORT` pairs.
+     * Translates the addresses that the servers announce into addresses that the app can reach, for example
+     * through NAT. The value is an object whose keys are the announced addresses as `host:port`, or a
+     * synchronous function that receives such an address. The client caches the results of the function. The
+     * environment variable takes pairs in the form `ANNOUNCED:PORT=REACHABLE:PORT`, separated by commas.
      */
     natMap?: Record<string, Address> | ((announced: string) => Address | null | undefined) | undefined;
     /**
-     * 3 requests RESP3 (the default of ioredis 6) and falls back to RESP2 if the server rejects it. Push
-     * messages outside pub/sub become `push` events. Default: `2`.
+     * The version of the Redis protocol. With 3, which is the default of ioredis 6, the client requests
+     * RESP3, and uses RESP2 if the server rejects that. The client emits RESP3 push messages that do not
+     * belong to pub/sub as `push` events. Default: `2`.
      */
     protocol?: 2 | 3 | undefined;
     /**
-     * `'resp3'` requires `protocol: 3`, and returns RESP3 maps as objects, doubles as numbers and big numbers
-     * as BigInt. `'legacy'` returns RESP2's values for Redis' core commands. Default: `legacy`.
+     * Decides which JavaScript values the client returns for RESP3 replies. With `'legacy'`, the core
+     * commands of Redis return the same values as with RESP2. With `'resp3'`, the client returns maps as
+     * objects, doubles as numbers, and big numbers as BigInt. The value `'resp3'` requires `protocol: 3`.
+     * Default: `legacy`.
      */
     replyMapping?: 'legacy' | 'resp3' | undefined;
-    /** Ignored. `tls` also applies in Sentinel mode. */
+    /** Ignored. The option `tls` always applies to the data nodes, also when the client uses Sentinels. */
     enableTLSForSentinelMode?: boolean | undefined;
     /** Ignored. The client always watches for failovers. */
     failoverDetector?: boolean | undefined;
-    /** Ignored. Sentinel connections use a built-in schedule. */
+    /** Ignored. The client reconnects to Sentinels on a built-in schedule. */
     sentinelReconnectStrategy?: ((failures: number) => unknown) | undefined;
     /** Ignored. The client normally connects to all Sentinels. */
     sentinelMaxConnections?: number | undefined;
-    /** Ignored. `disconnect()` waits at most two seconds for replies. */
+    /** Ignored. `disconnect()` always waits at most two seconds for outstanding replies. */
     disconnectTimeout?: number | undefined;
-    /** Ignored. The client keeps waiting for a loading server. */
+    /** Ignored. The client keeps waiting for a server that is loading its data. */
     maxLoadingRetryTime?: number | null | undefined;
-    /** Ignored. The client batches the commands of each tick. */
+    /** Ignored. The client always sends the commands of one event loop tick together. */
     enableAutoPipelining?: boolean | undefined;
-    /** Ignored. The client batches the commands of each tick. */
+    /** Ignored. The client always sends the commands of one event loop tick together. */
     autoPipeliningIgnoredCommands?: string[] | undefined;
-    /** Ignored. No effect in ioredis either. */
+    /** Ignored. The option has no effect in ioredis either. */
     offlineQueue?: boolean | undefined;
-    /** Ignored. No effect in ioredis either. */
+    /** Ignored. The option has no effect in ioredis either. */
     commandQueue?: boolean | undefined;
     /** Ignored. The client does not use maintenance notifications. */
     maintNotifications?: string | undefined;
@@ -537,13 +664,17 @@ declare namespace createHelpers {
   }
 
   /**
-   * The type of a value that programs use with incompatible types. For example, code for ioredis reads `port`
-   * as a number, and other code sets it to a string. Only `any` allows both.
+   * This type is `any`. The declarations use it where different programs need incompatible types for one
+   * value. For example, code for ioredis reads `port` as a number, and other code sets it to a string. Only
+   * `any` allows both.
    */
   // biome-ignore lint/suspicious/noExplicitAny: see above
   type Unchecked = any;
 
-  /** `RedisOptions` as a parameter, with stricter types for some members. */
+  /**
+   * The type of the options that you pass to a client. It has the members of `RedisOptions`, with stricter
+   * types for some of them.
+   */
   export interface ClientOptions extends RedisOptions {
     url?: string | null | undefined;
     port?: number | string | undefined;
@@ -589,13 +720,17 @@ declare namespace createHelpers {
     set scripts(value: ClientOptions['scripts']);
   }
 
-  /** `RedisOptions` as the type of `client.options`. */
+  /** The type of `client.options`. It has the members of `RedisOptions`. */
   type CurrentOptions = ReadOptions | AssignedOptions;
 
   /** A Lua script for `defineCommand()`. */
   export interface ScriptDefinition {
-    lua: string;
-    /** The number of key arguments. Without it, each call passes the number first. */
+    /** The source code of the script, as a string or a Buffer. */
+    lua: Unchecked;
+    /**
+     * How many of the arguments of the script are keys. If you omit it, each call must pass that number as
+     * its first argument.
+     */
     numberOfKeys?: number | null | undefined;
     /** Declares that the script does not write. The client then treats it as a read, which it can retry. */
     readOnly?: boolean | undefined;
@@ -618,7 +753,8 @@ declare namespace createHelpers {
     | 'end';
 
   /**
-   * The events of a client. Connection events describe only its main connection.
+   * The events of a client. The events about connections describe only the main connection, and not the
+   * auxiliary connections that the client opens because of blocking commands.
    */
   export interface RedisEvents {
     /** The client has `lazyConnect` and waits for its first command. */
@@ -630,13 +766,17 @@ declare namespace createHelpers {
     /** The client is ready to send commands. */
     ready: [];
     /**
-     * The connection was lost or closed, or an attempt failed. A client that uses `CLIENT TRACKING` or
-     * receives its invalidations also emits this event, and `lost`, in a planned failover.
+     * The connection was lost or closed, or an attempt to connect failed. If a client uses `CLIENT TRACKING`,
+     * or receives the invalidation messages of that command, it also emits `lost` and `close` in a planned
+     * failover.
      */
     close: [];
-    /** Reports `health().node`. Emitted before `connect`. */
+    /**
+     * Reports the address of the server to which the client has connected, as in `health().node`. The client
+     * emits this event before `connect`.
+     */
     node: [address: string];
-    /** Reports why an established connection was lost. Emitted before `close`. */
+    /** Reports why an established connection was lost. The client emits this event before `close`. */
     lost: [reason: string];
     /** The next connection attempt starts after `delay` milliseconds. */
     reconnecting: [delay: number];
@@ -644,13 +784,15 @@ declare namespace createHelpers {
     end: [];
     /**
      * A connection attempt failed. The event also reports errors that no caller receives, such as the
-     * `ReplyError` of a command whose promise has no handler. Without a listener, the error is printed.
+     * `ReplyError` of a command whose promise has no handler. If the event has no listener, the client prints
+     * the error.
      */
     error: [error: ConnectionError];
-    /** A condition may need an operator's attention. */
+    /** The client has noticed a condition that may need the attention of an operator. */
     warning: [warning: Warning];
     /**
-     * A failover has completed or was aborted. Only clients that reach a master through Sentinels emit it.
+     * A failover has completed or was aborted. A client emits this event only if it finds its master through
+     * Sentinels.
      */
     failover: [report: FailoverReport];
     /** A SELECT command changed the database. */
@@ -754,50 +896,67 @@ declare namespace createHelpers {
   export interface FailoverReport {
     /** The `host:port` of the old master. */
     from?: string;
-    /** The `host:port` of the new master. It equals `from` if the master has not changed. */
+    /** The `host:port` of the new master. This equals `from` if the master has not changed. */
     to?: string;
-    /** The configuration epoch, if the client knows it. */
+    /**
+     * The configuration epoch, which is a number that the Sentinels increase with each failover. It is absent
+     * if the client does not know it.
+     */
     epoch?: number;
     /** True if the client switched to the new master before the Sentinels announced it. */
     early: boolean;
-    /** True if the Sentinels aborted the failover or abandoned its promotion, and the old master stays. */
+    /**
+     * True if the old master remains the master, because the Sentinels aborted the failover or abandoned the
+     * replica that they had promoted.
+     */
     aborted: boolean;
-    /** The steps that the client observed, in order and each listed once. */
+    /** The steps of the failover that the client observed, in order. Each step is listed once. */
     moments: FailoverMoment[];
-    /** The value of `Date.now()` at the first step. */
+    /** The time of the first step, as a value of `Date.now()`. */
     startedAt: number;
     commands: FailoverToll;
   }
 
-  /** Counts the commands that a failover affected, as `CoreHealth` counts them. */
+  /**
+   * The numbers of commands that a failover affected. As in `CoreHealth`, a transaction counts as one
+   * command.
+   */
   export interface FailoverToll {
-    /** Commands still waiting when the new connection became ready. */
+    /** The number of commands that were still waiting when the new connection became ready. */
     held: number;
-    /** The longest wait of a held non-blocking command, in milliseconds. */
+    /**
+     * The longest time that one of the held commands waited, in milliseconds. Blocking commands do not count.
+     */
     longestWait: number;
-    /** Commands retried after a lost connection. */
+    /** The number of commands that the client sent again after a lost connection. */
     retried: number;
-    /** Commands rejected with ERR_REDIS_MAYBE_EXECUTED. */
+    /** The number of commands that failed with ERR_REDIS_MAYBE_EXECUTED. */
     maybeExecuted: number;
-    /** Commands that reached their deadline. */
+    /** The number of commands that reached their deadline. */
     expired: number;
-    /** Temporary refusals of commands. */
+    /** How often a server refused a command temporarily, for example with READONLY. */
     refused: number;
-    /** Acknowledged writes that were replayed because the Sentinels abandoned a promotion. */
+    /**
+     * The number of writes that a promoted replica had acknowledged, and that the client replayed on the
+     * master because the Sentinels abandoned the promotion.
+     */
     madeAgain: number;
-    /** Replayed writes whose reply differs from the first reply. */
+    /**
+     * The number of replayed writes for which the master gave a different reply than the app had received.
+     */
     differing: number;
-    /** Acknowledged writes that the new master may lack. */
+    /** The number of writes that were acknowledged to the app, but that the new master may not have. */
     abandoned: number;
   }
 
   /** One step of a failover. */
   export interface FailoverMoment {
     step: FailoverStep;
-    /** Milliseconds since the first step. */
+    /** The time from the first step of the failover to this one, in milliseconds. */
     at: number;
     /**
-     * The source of the observation: the address of a Sentinel or node, `connection`, `heartbeat`, or
+     * How the client learned of the step. This is the address of the Sentinel or node that reported it, or
+     * one of the words `connection` (the state of the connection), `heartbeat` (a periodic check) and
      * `refusal` (a refused command).
      */
     by: string;
@@ -805,7 +964,7 @@ declare namespace createHelpers {
 
   /**
    * The steps of a failover. The client itself records `lost` (it lost the master), `verified` (the new
-   * master confirmed its role) and `resumed` (commands are sent again). The Sentinels report the others.
+   * master confirmed its role) and `resumed` (commands are sent again). The Sentinels report the other steps.
    */
   export type FailoverStep =
     | 'lost'
@@ -821,57 +980,80 @@ declare namespace createHelpers {
     | 'aborted';
 
   /**
-   * The state and the counters of a client's main connection. `possiblyLost` covers all its connections. The counters restart at 0 when a closed client
-   * connects again, but not on automatic reconnections. A transaction counts as one command, and so may
-   * consecutive reads in a pipeline.
+   * The state and the counters of a client's main connection. Only `possiblyLost` covers all connections of
+   * the client. The counters restart at 0 when the app connects a closed client again, but not when the
+   * client reconnects by itself. A transaction counts as one command. Consecutive reads in a pipeline may
+   * also count as one.
    */
   export interface CoreHealth {
     /**
-     * `idle`: not started, or closed. `seeking`: finding a node or connecting to it. `waiting`: between
-     * connection attempts. `ready`: connected. `failover`: a failover is in progress. `suspect`: the node has
-     * stopped replying.
+     * What the client is doing. It is `idle` before it starts to connect, and after it has closed. It is
+     * `seeking` while it looks for a node or connects to one, `waiting` between two connection attempts, and
+     * `ready` while it is connected. The state is `failover` while a failover is in progress, and `suspect`
+     * if the node has stopped replying.
      */
     state: 'idle' | 'seeking' | 'waiting' | 'ready' | 'failover' | 'suspect';
     /** The socket path or `host:port` of the connected node, before `natMap` is applied. */
     node?: string;
-    /** The configuration epoch that the Sentinels confirmed. */
+    /**
+     * The configuration epoch that the Sentinels have confirmed. They increase this number with each
+     * failover.
+     */
     epoch: number;
     /** The state of each known Sentinel. */
     sentinels: SentinelHealth[];
-    /** Sent commands whose reply is outstanding or held back. */
+    /**
+     * The number of commands that were sent, and whose reply has not arrived yet or is held back by the
+     * client.
+     */
     inFlight: number;
-    /** Commands that wait to be sent. */
+    /** The number of commands that wait to be sent. */
     waiting: number;
-    /** The bytes of the waiting commands. */
+    /** The total size of the commands that wait to be sent, in bytes. */
     waitingBytes: number;
-    /** The age of the oldest pending non-blocking command, in milliseconds. */
+    /** How long the oldest unfinished command has waited, in milliseconds. Blocking commands do not count. */
     oldest: number;
-    /** Submitted commands, including some of the client's own. */
+    /**
+     * The number of commands that were submitted to the connection. This includes some commands that the
+     * client sends for its own purposes.
+     */
     submitted: number;
-    /** The bytes of the submitted commands. */
+    /** The total size of the submitted commands, in bytes. */
     submittedBytes: number;
-    /** Bytes received, including messages and replies to health checks. */
+    /**
+     * The number of bytes that the client has received, including pub/sub messages and the replies to its
+     * health checks.
+     */
     receivedBytes: number;
-    /** How often the client stopped reading because the process did not keep up. */
+    /**
+     * How often the client stopped reading from the server, because the app did not process replies or
+     * messages fast enough.
+     */
     readPauses: number;
-    /** The total duration of read pauses. */
+    /** The total time for which the client stopped reading, in milliseconds. */
     readPausedMs: number;
-    /** Replies to commands, including each temporary refusal. */
+    /** The number of replies to commands. Each temporary refusal counts as a reply. */
     answered: number;
-    /** Commands retried after a lost connection. */
+    /** The number of commands that the client sent again after a lost connection. */
     retried: number;
-    /** Commands rejected with ERR_REDIS_MAYBE_EXECUTED. */
+    /** The number of commands that failed with ERR_REDIS_MAYBE_EXECUTED. */
     maybeExecuted: number;
-    /** Commands that reached their deadline. */
+    /** The number of commands that reached their deadline. */
     expired: number;
-    /** Commands rejected with ERR_REDIS_QUEUE_FULL, and some of those rejected with ERR_REDIS_OFFLINE. */
+    /**
+     * The number of commands that failed with ERR_REDIS_QUEUE_FULL. It also includes some of the commands
+     * that failed with ERR_REDIS_OFFLINE.
+     */
     overflowed: number;
     /**
-     * Temporary refusals, such as READONLY or LOADING, of commands that may be retried. Each attempt counts.
+     * How often a server temporarily refused a command that the client may retry, for example with READONLY
+     * or LOADING. If the same command is refused several times, each refusal counts.
      */
     refused: number;
     /**
-     * Acknowledged writes that may have been lost in a failover or restart. The count may be too high. Without Sentinels, it is normally 0 even if writes were lost.
+     * The number of writes that the server had acknowledged, and that may have been lost in a failover or a
+     * restart of the server. The count may be too high. Without Sentinels, it is normally 0 even if writes
+     * were lost.
      */
     possiblyLost: number;
   }
@@ -885,7 +1067,7 @@ declare namespace createHelpers {
    * console.log(state, inFlight, waiting); // ready 0 0
    */
   export interface Health extends CoreHealth {
-    /** The report of the last failover, if any. */
+    /** The report of the last failover, or null if the client has seen none. */
     lastFailover: FailoverReport | null;
   }
 
@@ -897,12 +1079,16 @@ declare namespace createHelpers {
     reachable: boolean;
     /** True if the client subscribes to the Sentinel's events. */
     subscribed: boolean;
-    /** The `host:port` of the master, or of the chosen replica, according to this Sentinel. */
+    /**
+     * The `host:port` of the master according to this Sentinel. For a client that reads from a replica, this
+     * is the address of the chosen replica.
+     */
     names?: string;
   }
 
   /**
-   * The result of `stats()`, for all past and present connections of a client. Durations are in seconds.
+   * The result of `stats()`. Its counters cover all past and present connections of a client. Durations are
+   * in seconds.
    *
    * @example
    * await client.set('text', 'x');
@@ -910,66 +1096,85 @@ declare namespace createHelpers {
    * console.log(client.stats().errors); // { ERR: 1 }
    */
   export interface Stats {
-    /** The ID of the client, unique within its thread and its copy of the package. */
+    /**
+     * The ID of the client. It is unique among the clients that one copy of the package has created in one
+     * thread.
+     */
     client: number;
-    /** The `connectionName` option. */
+    /** The value of the option `connectionName`. */
     name: string | null;
     status: string;
     state: CoreHealth['state'];
     node: string | null;
-    /** The numbers of known and of reachable Sentinels. */
+    /** How many Sentinels the client knows, and how many of them it can reach. */
     sentinels: { known: number; reached: number };
     /**
-     * The time until the first certificate of each kind expires. It is empty before the first TLS handshake,
-     * and omits unverified servers.
+     * For each kind of certificate, the time until the first certificate of that kind expires. The object is
+     * empty before the first TLS handshake. It leaves out the certificates of servers that the client does
+     * not verify.
      */
     certificateExpiry: { server?: number; ca?: number; client?: number };
     /**
-     * As in `CoreHealth`, but `submitted` and `answered` count each command of a pipeline or transaction,
-     * including MULTI and EXEC.
+     * These counters have the same meaning as in `CoreHealth`. But here, `submitted` and `answered` count
+     * each command of a pipeline or transaction separately, including MULTI and EXEC.
      */
     commands: Pick<
       CoreHealth,
       'submitted' | 'answered' | 'retried' | 'refused' | 'maybeExecuted' | 'expired' | 'overflowed'
     >;
     /**
-     * The number of failed commands for each `code`, with `_OTHER` for unknown server codes. Some failures
-     * are not counted, such as unsupported commands, oversized arguments and errors in the results of an
-     * executed transaction.
+     * The number of failed commands for each error `code`. Errors from the server whose code the client does
+     * not know are counted under `_OTHER`. Some failures are not counted, such as unsupported commands,
+     * arguments that are too large, and errors among the results of a transaction that was executed.
      */
     errors: Record<string, number>;
-    /** `inFlight` of `CoreHealth`. */
+    /** The number of commands that were sent and are not finished, like `inFlight` in `CoreHealth`. */
     inFlight: number;
-    /** `waiting`, `waitingBytes` and `oldest` of `CoreHealth`. */
+    /**
+     * The number and the size of the commands that wait to be sent, and the age of the oldest unfinished
+     * command. They correspond to `waiting`, `waitingBytes` and `oldest` in `CoreHealth`.
+     */
     queue: { commands: number; bytes: number; oldest: number };
-    /** `submittedBytes` and `receivedBytes` of `CoreHealth`. */
+    /**
+     * The numbers of bytes that were sent and received. They correspond to `submittedBytes` and
+     * `receivedBytes` in `CoreHealth`.
+     */
     bytes: { sent: number; received: number };
-    /** The number and total duration of read pauses. */
+    /** How often, and for how long in total, the client stopped reading because the app did not keep up. */
     pauses: { count: number; seconds: number };
-    /** How often the main connection was established (`made`) and re-established (`again`). */
+    /**
+     * `made` counts how often the client has established its main connection. `again` counts how many of
+     * those were reconnections.
+     */
     connections: { made: number; again: number };
-    /** The value of `health().possiblyLost`. */
+    /** The number of acknowledged writes that may have been lost, as in `health().possiblyLost`. */
     possiblyLostWrites: number;
     /**
-     * `aborted` counts the failovers whose report has that flag, and `followed` the others. `seconds` (the
-     * total), `longest` and `last` are durations of followed failovers. A duration runs from the first step
-     * until the client sends commands again.
+     * `aborted` counts the failovers whose report has `aborted: true`, and `followed` counts all other
+     * failovers. `seconds` is the total duration of the followed failovers. `longest` and `last` are the
+     * durations of the longest and of the most recent one. A failover lasts from its first step until the
+     * client sends commands again.
      */
     failovers: { followed: number; aborted: number; seconds: number; longest: number; last: number };
     /**
-     * The latency histogram, with cumulative buckets. It is null unless `measureLatency()` or the StatsD
-     * metrics enable it.
+     * A histogram of the time that commands take. Each bucket counts all commands that took at most `upTo`
+     * seconds. The histogram is null unless `measureLatency()` or the StatsD metrics have enabled it.
      */
     latency: { count: number; sum: number; buckets: Array<{ upTo: number; count: number }> } | null;
     /**
-     * Non-blocking commands that exceeded `slowCommand`, in up to 100 groups by name and key prefix (up to 64 characters before the first `:`, or else none). The last of the 100, `_OTHER`, counts all further names. Transactions and some pipelined reads have no prefix.
+     * The commands that took longer than the option `slowCommand`, except blocking commands. They are grouped
+     * by the name of the command and by the prefix of its key, which is the text before the first `:`. A key
+     * has no prefix if it has no `:`, or if that text is longer than 64 characters. Transactions and some
+     * pipelined reads have no prefix either. There are at most 100 groups. The last of those is called
+     * `_OTHER`, and counts all commands that would need a further group.
      */
     slow: Array<{ command: string; keys: string; count: number; longest: number }>;
   }
 
   /**
-   * A client with the API of ioredis. Redis commands are methods, and most return a promise and accept a callback.
-   * Commands, scan streams and message events have `Buffer` variants, such as `getBuffer`.
+   * A client with the API of ioredis. Each Redis command is a method. Most of these methods return a promise,
+   * and also accept a callback. Commands, scan streams and message events have variants that return Buffers
+   * instead of strings, such as `getBuffer`.
    *
    * @example
    * const client = new Redis('redis://localhost');
@@ -983,7 +1188,7 @@ declare namespace createHelpers {
     /** Creates a client, which connects immediately unless `lazyConnect` is set. */
     constructor(port: number | string, host: string, options?: ClientOptions);
     constructor(port: number, options?: ClientOptions);
-    /** @param address A URL, a host, a port, or the absolute path of a Unix domain socket. */
+    /** @param address This is a URL, a host, a port, or the absolute path of a Unix domain socket. */
     constructor(address: string, options?: ClientOptions);
     constructor(options?: ClientOptions);
 
@@ -1013,12 +1218,14 @@ declare namespace createHelpers {
      * The number of unsent commands from this event loop iteration. It is 0 without `enableAutoPipelining`.
      */
     readonly autoPipelineQueueSize: number;
-    /** True if the client is closing or closed. */
+    /** True if the client is closing or has closed. */
     readonly manuallyClosing: boolean;
     /**
-     * The options of the client. docs/options.md says which of them can be assigned; `health().node` may keep showing the original address.
+     * The options of the client. You can assign new values to some of them, which docs/options.md names.
+     * After you have assigned a new `host` or `port`, `health().node` may still show the original address.
      *
-     * Do not log this object or a copy, because it has the passwords. SECURITY.md lists the safe fields.
+     * Do not log this object or a copy of it, because it contains the passwords. SECURITY.md lists the fields
+     * that are safe to log.
      */
     readonly options: CurrentOptions;
 
@@ -1033,23 +1240,28 @@ declare namespace createHelpers {
     off(event: string | symbol, listener: Listener): this;
 
     /**
-     * Connects, and resolves when the client is ready. Rejects if the next attempt fails, although the client
-     * keeps trying by default. It waits up to `connectTimeout` for a Sentinel that knows the master. Also rejects
-     * if the client is already connecting or connected. After closing, wait for `end` first.
+     * Connects to Redis, and resolves when the client is ready. The promise rejects if the next connection
+     * attempt fails, although by default the client keeps trying. With Sentinels, the promise waits up to
+     * `connectTimeout` for a Sentinel that knows the master. It also rejects if the client is already
+     * connecting or connected. To reopen a client that you have closed, wait for its `end` event before you
+     * call this method.
      */
     connect(callback?: Callback<undefined>): Promise<void>;
     /** Authenticates the connection. Later connections use the same credentials. */
-    auth(password: string, callback?: Callback<'OK'>): Promise<'OK'>;
-    auth(username: string, password: string, callback?: Callback<'OK'>): Promise<'OK'>;
+    auth(password: string | Buffer, callback?: Callback<'OK'>): Promise<'OK'>;
+    auth(username: string | Buffer, password: string | Buffer, callback?: Callback<'OK'>): Promise<'OK'>;
     /**
-     * Waits for pending commands, then closes like `disconnect()`. The wait can end early: when the connection is
-     * lost, at the command deadline, or after two to four seconds in which the commands make no progress.
-     * Pending commands also get the first connection attempt. A second call rejects.
+     * Waits until the pending commands have finished, and then closes the client like `disconnect()`. The
+     * client stops waiting early if the connection is lost, if the command deadline is reached, or if the
+     * commands make no progress for two to four seconds. If commands are pending and the client has not
+     * connected yet, it also waits for the result of its first connection attempt. A second call of `quit()`
+     * rejects.
      */
     quit(callback?: Callback<'OK'>): Promise<'OK'>;
     /**
-     * Closes the client and rejects its unfinished commands. A connected client without a blocking command
-     * first waits up to two seconds for replies. With `true`, an open client instead follows `retryStrategy` to reconnect, and keeps the
+     * Closes the client and rejects its unfinished commands. If the client is connected and no blocking
+     * command is running, it first waits up to two seconds for outstanding replies. If `reconnect` is true,
+     * an open client closes only its connection. It then reconnects as `retryStrategy` decides, and keeps its
      * queued commands.
      */
     disconnect(reconnect?: boolean): void;
@@ -1057,22 +1269,26 @@ declare namespace createHelpers {
     end(flush?: boolean): void;
     /**
      * Creates another client with the same options, except for `overrides`. The result is a plain `Redis`,
-     * even for a subclass.
+     * even if this client is an instance of a subclass.
      */
     duplicate(overrides?: ClientOptions): Redis;
     /**
-     * Creates another client that reads from a replica, whose data may be stale. If no replica is healthy, it
-     * uses the master. Without Sentinels, it connects to the same server as this client.
+     * Creates another client that reads from a replica, whose data may be stale. If no replica is healthy,
+     * the new client uses the master. Without Sentinels, it connects to the same server as this client.
      */
     replica(overrides?: ClientOptions): Redis;
-    /** Returns a view of this client that shares its connection but uses another retry policy or deadline. */
+    /**
+     * Returns an object with the same methods and the same connection as this client. The commands that you
+     * call on that object use the given retry policy or deadline.
+     */
     withOptions(contract: { retry?: Retry; deadline?: number }): this;
     /**
-     * Lets the process exit while the client is idle, even if it has subscriptions or is reconnecting. Pending
-     * commands and a pending `connect()` still keep the process alive. Duplicates are not affected.
+     * Lets the process exit while the client is idle, even if it has subscriptions or is reconnecting.
+     * Pending commands and a pending `connect()` still keep the process alive. Clients that `duplicate()`
+     * creates are not affected.
      */
     unref(): this;
-    /** Reverses `unref()`. */
+    /** Reverses `unref()`, so that the client keeps the process alive again. */
     ref(): this;
     /** Returns the state of the connection, the Sentinels and the queue. */
     health(): Health;
@@ -1080,10 +1296,12 @@ declare namespace createHelpers {
     stats(): Stats;
 
     /**
-     * Adds a Lua script as a method, with a `Buffer` variant, to this client and its later pipelines and
-     * duplicates. Pipelines keep their members that are not Redis commands, such as `length`. The client loads the script when
-     * necessary. To type the method, add it to `RedisCommander<Context>` in
-     * `declare module '@jambonz/redis-native'`, with a return type such as `Result<string, Context>`.
+     * Adds a Lua script to this client as a method, together with a variant that returns Buffers. Pipelines
+     * and duplicates that you create afterwards have the method too. But if a pipeline already has a member
+     * of that name that is not a Redis command, such as `length`, it keeps that member. The client loads the
+     * script into the server when necessary. To give the method a type in TypeScript, add it to the interface
+     * `RedisCommander<Context>` inside `declare module '@jambonz/redis-native'`, with a return type such as
+     * `Result<string, Context>`.
      * @throws ConfigurationError if `lua`, `numberOfKeys` or the name is invalid.
      */
     defineCommand(name: string, definition: ScriptDefinition): void;
@@ -1109,10 +1327,10 @@ declare namespace createHelpers {
      * Creates a pipeline. Its commands are sent together, but the server may run other commands between them.
      */
     pipeline(commands?: readonly QueuedCommand[]): Pipeline;
+    /** Starts a transaction on the client itself, which queues its commands until `exec()` or `discard()`. */
+    multi(options: { pipeline: false }): Promise<'OK'>;
     /** Creates a transaction. The server runs its commands as one isolated operation. */
     multi(commands?: readonly QueuedCommand[]): Pipeline;
-    /** With `pipeline: false`, the client queues its own commands until `exec()` or `discard()`. */
-    multi(options: { pipeline: false }): Promise<'OK'>;
     /** Executes the transaction that `multi({ pipeline: false })` started. */
     exec(callback?: Callback<Outcome[] | null>): Promise<Outcome[] | null>;
     /**
@@ -1135,17 +1353,20 @@ declare namespace createHelpers {
     /** Calls `quit()` at the end of an `await using` block. */
     [Symbol.asyncDispose](): Promise<void>;
     /** Sends any command by name. */
-    call<T = unknown>(name: string, ...args: Loose): Promise<T>;
     call<T = unknown>(name: string, ...args: [...args: Loose, callback: Callback<T>]): Promise<T>;
+    /** Sends any command by name. */
+    call<T = unknown>(name: string, ...args: Loose): Promise<T>;
+    /** Like `call`, with Buffers. */
+    callBuffer<T = unknown>(name: string, ...args: [...args: Loose, callback: Callback<T>]): Promise<T>;
     /** Like `call`, with Buffers. */
     callBuffer<T = unknown>(name: string, ...args: Loose): Promise<T>;
-    callBuffer<T = unknown>(name: string, ...args: [...args: Loose, callback: Callback<T>]): Promise<T>;
   }
 
   export interface Redis extends Commands<'promise'>, RedisCommander {}
 
   /**
-   * A command object for `sendCommand()`. Without `replyEncoding`, strings in the reply are Buffers.
+   * A command object for `sendCommand()`. Unless you set its option `replyEncoding`, the reply has Buffers
+   * instead of strings.
    */
   export class Command {
     /** Creates a command without sending it. */
@@ -1155,16 +1376,20 @@ declare namespace createHelpers {
       options?: { replyEncoding?: string | null; keyPrefix?: Key },
       callback?: Callback<unknown>
     );
-    /** The name in lower case. */
+    /** The name of the command, in lower case. */
     readonly name: string;
-    /** The arguments. Sending adds the command's own `keyPrefix`, not the client's. */
+    /**
+     * The arguments of the command. When the client sends the command, it adds the `keyPrefix` from the
+     * options of this object to the keys. It does not add the `keyPrefix` of the client.
+     */
     args: Value[];
     /** Settles with the reply or the error. */
     readonly promise: Promise<unknown>;
     /** Returns the keys among the arguments, including their prefix. */
     getKeys(): Array<string | Buffer>;
     /**
-     * Transforms the flattened arguments of a command method in this thread's clients. It does not apply to
+     * Registers a function that transforms the arguments of a command method, in all clients of this thread.
+     * The function receives the arguments after arrays among them have been flattened. It is not called for
      * `Command` objects.
      */
     static setArgumentTransformer<A = Value>(command: string, transform: (args: A[]) => unknown[]): void;
@@ -1237,8 +1462,12 @@ declare namespace createHelpers {
     addBatch(commands: readonly QueuedCommand[]): Pipeline;
     /** Adds any command by name. */
     call(name: string, ...args: [...args: Loose, callback: Callback<unknown>] | Loose): Pipeline;
+    /** Adds any command by name. */
+    call(name: string, ...args: Loose): Pipeline;
     /** Like `call`, with Buffers. */
     callBuffer(name: string, ...args: [...args: Loose, callback: Callback<unknown>] | Loose): Pipeline;
+    /** Like `call`, with Buffers. */
+    callBuffer(name: string, ...args: Loose): Pipeline;
   }
 
   // The class, for `instanceof`.
@@ -1330,8 +1559,8 @@ declare namespace createHelpers {
   // ---- errors ----------------------------------------------------------------------------------------------
 
   /**
-   * The base class of `ReplyError`, `CommandError` and `ConnectionError`. It is also used directly, for
-   * example when a call is not allowed.
+   * The base class of `ReplyError`, `CommandError` and `ConnectionError`. The client also uses this class
+   * directly, for example when the app makes a call that is not allowed.
    *
    * @example
    * await client.set('name', 'alice');
@@ -1344,7 +1573,7 @@ declare namespace createHelpers {
     code?: RedisErrorCode | CommandErrorCode | ConnectionErrorCode | (string & {});
   }
 
-  /** The `code` of a call that is not allowed. */
+  /** The `code` of the error for a call that is not allowed. */
   export type RedisErrorCode =
     /** The client was closed. */
     | 'ERR_REDIS_CLOSED'
@@ -1357,10 +1586,17 @@ declare namespace createHelpers {
     /** The client is in monitor mode and rejects all commands except QUIT. */
     | 'ERR_REDIS_MONITORING';
 
-  /** An error reply from the server, or the client's `TOOLONG` for a reply that is too large. The client does not add the command's arguments, which may be secret. */
+  /**
+   * The server replied with an error. The client also creates this error itself, with the code `TOOLONG`, if
+   * a reply is too large. It does not add the arguments of the command to the error, because they may be
+   * secret.
+   */
   export class ReplyError extends RedisError {
     constructor(message: string, command?: string);
-    /** The first word of the reply if it is in upper case, such as `ERR` or `WRONGTYPE`. */
+    /**
+     * The first word of the error reply, such as `ERR` or `WRONGTYPE`. It is set only if that word is in
+     * upper case.
+     */
     code?: string;
     /** The command that failed. */
     command?: { name: string };
@@ -1381,15 +1617,17 @@ declare namespace createHelpers {
     constructor(message: string, code: CommandErrorCode, executed: 'no' | 'maybe' | 'yes', command: string);
     code: CommandErrorCode;
     /**
-     * `no`: the command was not executed and is safe to retry. `maybe`: it was sent, and its outcome is
-     * unknown. `yes`: it was executed, and `code` identifies what failed afterwards.
+     * Tells whether the server has executed the command. `no` means that it has not, so the command is safe
+     * to retry. `maybe` means that the client sent the command, but does not know the outcome. `yes` means
+     * that the server has executed the command, and `code` identifies what failed afterwards.
      */
     executed: 'no' | 'maybe' | 'yes';
     /** The command that failed. */
     command: { name: string };
     /**
-     * The reply to a write that was executed but failed afterwards, as with ERR_REDIS_NOT_REPLICATED. It may
-     * be a popped item. For a transaction, it is the reply to EXEC. It is not enumerable, so loggers omit it.
+     * If the server has executed a write and something failed afterwards, as with ERR_REDIS_NOT_REPLICATED,
+     * this is the reply to that write. For a pop, it is the item that was removed. For a transaction, it is
+     * the reply to EXEC. The property is not enumerable, so loggers omit it.
      */
     readonly reply?: unknown;
   }
@@ -1423,7 +1661,7 @@ declare namespace createHelpers {
      */
     | 'ERR_REDIS_NOT_REPLICATED';
 
-  /** The client aborted the command, for example on closing. */
+  /** The client aborted the command, for example because the client was closed. */
   export class AbortError extends CommandError {}
 
   /** The connection has failed more often than `maxRetriesPerRequest` allows. */
@@ -1433,11 +1671,17 @@ declare namespace createHelpers {
   export class ConnectionError extends RedisError {
     constructor(message: string, code: ConnectionErrorCode, node?: Address);
     code: ConnectionErrorCode;
-    /** The system's error number for `code`. Failed DNS lookups have none. */
+    /**
+     * The error number of the operating system that corresponds to `code`. The error of a failed DNS lookup
+     * has no such number.
+     */
     errno?: number;
     /** The system call that failed, if the error comes from the operating system. */
     syscall?: 'connect' | 'read' | 'getaddrinfo';
-    /** The host of the node, unresolved, or the path of its socket. */
+    /**
+     * The host of the node, or the path of its Unix domain socket. A host name is not resolved to an IP
+     * address here.
+     */
     address?: string;
     /** The port of the node. */
     port?: number;
@@ -1478,7 +1722,10 @@ declare namespace createHelpers {
   export class ConfigurationError extends Error {
     constructor(variable: string, explanation: string, options?: { cause?: unknown });
     code: 'ERR_REDIS_CONFIGURATION';
-    /** The invalid setting, such as an environment variable or `option NAME`. */
+    /**
+     * The name of the invalid setting, such as the name of an environment variable, or `option NAME` for an
+     * option.
+     */
     variable: string;
   }
 
@@ -1515,10 +1762,13 @@ declare namespace createHelpers {
   }
 
   /** A command method that takes any arguments and an optional callback. */
-  interface OtherCommand<C extends Context, R = unknown> {
+  interface OtherCommand<C extends Context, R = unknown, LastReply = R> {
     // `R` is the type of the usual reply.
     <T = R>(...args: Loose): Answer<T, C>;
     <T = R>(...args: [...args: Loose, callback: Callback<T>]): Answer<T, C>;
+    // No call needs this overload. It serves the same purpose as `LastOverload`, and its reply follows the
+    // same rule as those in `LastForms`.
+    (...args: Loose): Answer<LastReply, C>;
   }
 
   type ReplyOf<K> = K extends keyof Replies ? Replies[K] : unknown;
@@ -1548,16 +1798,36 @@ declare namespace createHelpers {
   >;
 
   /**
+   * `Parameters`, `ReturnType`, `promisify` and typed mocks see only the last overload of a method. This one
+   * has the parameters of the last overload in ioredis, so that code for ioredis gets the types that it expects.
+   */
+  type LastOverload<Form, C extends Context, B extends boolean> = Form extends [
+    infer A extends unknown[],
+    infer T
+  ]
+    ? (
+        ...args: WithOptionalCallback<A, B extends true ? Bytes<T> : T>
+      ) => Answer<B extends true ? Bytes<T> : T, C>
+    : never;
+
+  /** An optional parameter cannot follow a rest parameter. */
+  type WithOptionalCallback<A extends unknown[], T> = number extends A['length']
+    ? A
+    : [...args: A, callback?: Callback<T>];
+
+  type LastFormOf<K extends keyof Signatures> = K extends keyof LastForms ? LastForms[K] : Signatures[K];
+
+  /**
    * All command methods. `RedisCommands` declares the forms without a callback explicitly, because editors
    * show no documentation for mapped methods.
    */
   type Commands<C extends Context> = RedisCommands<C> & {
     [K in keyof RedisCommands<C>]: K extends keyof Signatures
-      ? Overloads<Signatures[K], C, false>
-      : OtherCommand<C, ReplyOf<K>>;
+      ? Overloads<Signatures[K], C, false> & LastOverload<LastFormOf<K>, C, false>
+      : OtherCommand<C, ReplyOf<K>, K extends 'lpos' | 'spublish' ? Unchecked : ReplyOf<K>>;
   } & {
     [K in keyof RedisCommands<C> as `${K}Buffer`]: K extends keyof Signatures
-      ? Overloads<Signatures[K], C, true>
+      ? Overloads<Signatures[K], C, true> & LastOverload<LastFormOf<K>, C, true>
       : OtherCommand<C, Bytes<ReplyOf<K>>>;
   };
 
@@ -1570,9 +1840,13 @@ declare namespace createHelpers {
   type Keys = [...keys: Key[], seconds: number | string] | [keys: readonly Key[], seconds: number | string];
   type ExpireCondition = [] | [condition: 'NX' | 'XX' | 'GT' | 'LT'];
   type Side = 'LEFT' | 'RIGHT' | 'left' | 'right';
-  type Score = number | string;
+  type Numeric = number | string;
+  type Score = Numeric;
+  type Text = string | Buffer;
+  /** The values that the types of ioredis accept. */
+  type Plain = Text | number;
   type WithScores = 'WITHSCORES' | 'withscores';
-  type Limit = [] | ['LIMIT' | 'limit', offset: number, count: number];
+  type Limit = [] | ['LIMIT' | 'limit', offset: Numeric, count: Numeric];
 
   /** The argument and reply types of the most common commands. A command with several forms has a union. */
   interface Signatures {
@@ -1624,7 +1898,7 @@ declare namespace createHelpers {
     msetnx: [Pairs, number];
     getset: [[key: Key, value: Value], string | null];
     getdel: [[key: Key], string | null];
-    getrange: [[key: Key, start: number, end: number], string];
+    getrange: [[key: Key, start: Numeric, end: Numeric], string];
     append: [[key: Key, value: Value], number];
     strlen: [[key: Key], number];
     incr: [[key: Key], number];
@@ -1655,14 +1929,14 @@ declare namespace createHelpers {
     // lists
     lpush: [[key: Key, ...items: Many<Value>], number];
     rpush: [[key: Key, ...items: Many<Value>], number];
-    lpop: [[key: Key], string | null] | [[key: Key, count: number], string[] | null];
-    rpop: [[key: Key], string | null] | [[key: Key, count: number], string[] | null];
+    lpop: [[key: Key], string | null] | [[key: Key, count: Numeric], string[] | null];
+    rpop: [[key: Key], string | null] | [[key: Key, count: Numeric], string[] | null];
     llen: [[key: Key], number];
-    lrange: [[key: Key, start: number, stop: number], string[]];
-    lrem: [[key: Key, count: number, item: Value], number];
-    lset: [[key: Key, index: number, item: Value], 'OK'];
-    lindex: [[key: Key, index: number], string | null];
-    ltrim: [[key: Key, start: number, stop: number], 'OK'];
+    lrange: [[key: Key, start: Numeric, stop: Numeric], string[]];
+    lrem: [[key: Key, count: Numeric, item: Value], number];
+    lset: [[key: Key, index: Numeric, item: Value], 'OK'];
+    lindex: [[key: Key, index: Numeric], string | null];
+    ltrim: [[key: Key, start: Numeric, stop: Numeric], 'OK'];
 
     // sets
     sadd: [[key: Key, ...members: Many<Value>], number];
@@ -1671,8 +1945,8 @@ declare namespace createHelpers {
     sismember: [[key: Key, member: Value], 0 | 1];
     smismember: [[key: Key, ...members: Many<Value>], number[]];
     scard: [[key: Key], number];
-    spop: [[key: Key], string | null] | [[key: Key, count: number], string[]];
-    srandmember: [[key: Key], string | null] | [[key: Key, count: number], string[]];
+    spop: [[key: Key], string | null] | [[key: Key, count: Numeric], string[]];
+    srandmember: [[key: Key], string | null] | [[key: Key, count: Numeric], string[]];
     sinter: [Many<Key>, string[]];
     sunion: [Many<Key>, string[]];
     sdiff: [Many<Key>, string[]];
@@ -1692,7 +1966,7 @@ declare namespace createHelpers {
     zcount: [[key: Key, min: Score, max: Score], number];
     zrange: [[key: Key, start: Score, stop: Score, ...options: Many<Value>], string[]];
     zrevrange: [
-      [key: Key, start: number, stop: number] | [key: Key, start: number, stop: number, WithScores],
+      [key: Key, start: Numeric, stop: Numeric] | [key: Key, start: Numeric, stop: Numeric, WithScores],
       string[]
     ];
     zrangebyscore: [
@@ -1700,20 +1974,20 @@ declare namespace createHelpers {
       string[]
     ];
     zremrangebyscore: [[key: Key, min: Score, max: Score], number];
-    zremrangebyrank: [[key: Key, start: number, stop: number], number];
-    zpopmin: [[key: Key] | [key: Key, count: number], string[]];
-    zpopmax: [[key: Key] | [key: Key, count: number], string[]];
+    zremrangebyrank: [[key: Key, start: Numeric, stop: Numeric], number];
+    zpopmin: [[key: Key] | [key: Key, count: Numeric], string[]];
+    zpopmax: [[key: Key] | [key: Key, count: Numeric], string[]];
     zscan: [
       [key: Key, cursor: number | string, ...options: Many<Value>] | ScanList,
       [cursor: string, pairs: string[]]
     ];
 
     // scripts
-    eval: [[script: string, keyCount: number | string, ...keysAndArguments: Loose], unknown];
-    evalsha: [[sha1: string, keyCount: number | string, ...keysAndArguments: Loose], unknown];
+    eval: [[script: string | Buffer, keyCount: number | string, ...keysAndArguments: Loose], unknown];
+    evalsha: [[sha1: string | Buffer, keyCount: number | string, ...keysAndArguments: Loose], unknown];
 
     // server
-    ping: [[], 'PONG'] | [[message: string], string];
+    ping: [[], 'PONG'] | [[message: Text], string];
     echo: [[message: Value], string];
     publish: [[channel: Key, message: Value], number];
     watch: [Many<Key>, 'OK'];
@@ -1736,21 +2010,86 @@ declare namespace createHelpers {
     ];
 
     // subscriptions (the reply is the current number of subscriptions)
-    subscribe: [Many<Key>, number];
+    subscribe: [Many<Plain>, number];
     psubscribe: [Many<Key>, number];
-    ssubscribe: [Many<Key>, number];
-    unsubscribe: [Many<Key>, number];
+    ssubscribe: [Many<Plain>, number];
+    unsubscribe: [Many<Plain>, number];
     punsubscribe: [Many<Key>, number];
-    sunsubscribe: [Many<Key>, number];
+    sunsubscribe: [Many<Plain>, number];
     dbsize: [[], number];
     flushall: [[] | ['ASYNC' | 'SYNC'], 'OK'];
     flushdb: [[] | ['ASYNC' | 'SYNC'], 'OK'];
-    info: [Many<string>, string];
+    info: [Many<Plain>, string];
     time: [[], [seconds: string, microseconds: string]];
   }
 
   /** A key, followed by an array of the cursor and the options. */
   type ScanList = [key: Key, cursorAndOptions: readonly Value[]];
+
+  // biome-ignore format: one row for each form
+  /**
+   * The form of a command for `LastOverload`, if `Signatures` has several forms or wider parameters than ioredis.
+   * The reply is `Unchecked` where ioredis declares another type, because a mock may return either.
+   * A form with a rest parameter must differ from those in `Signatures`, or TypeScript drops it as a duplicate.
+   */
+  type LastForms = Record<'del' | 'unlink' | 'exists' | 'touch', [[keys: Key[]], number]>
+    & Record<'expire' | 'pexpire' | 'expireat' | 'pexpireat', [[key: Key, time: Numeric, condition: 'LT'], number]>
+    & Record<'scan', [[cursor: Numeric, ...ScanOptions, type: 'TYPE', name: Text], [cursor: string, keys: string[]]]>
+    & Record<'hscan' | 'sscan' | 'zscan', [[key: Key, cursor: Numeric, ...ScanOptions], [cursor: string, items: string[]]]>
+    // strings
+    & Record<'set', [[key: Key, value: Plain, expiry: 'KEEPTTL', condition: 'XX', get: 'GET'], string | null]>
+    & Record<'setex', [[key: Key, seconds: Numeric, value: Plain], 'OK']>
+    & Record<'psetex', [[key: Key, milliseconds: Numeric, value: Plain], Unchecked]>
+    & Record<'setnx' | 'append', [[key: Key, value: Plain], number]>
+    & Record<'getset', [[key: Key, value: Plain], string | null]>
+    & Record<'mget', [[keys: Key[]], (string | null)[]]>
+    & Record<'mset', [Plain[], 'OK']>
+    & Record<'msetnx', [Plain[], number]>
+    // hashes
+    & Record<'hset', [[key: Key, ...fieldsAndValues: Plain[]], number]>
+    & Record<'hmset', [[key: Key, ...fieldsAndValues: Plain[]], 'OK']>
+    & Record<'hsetnx', [[key: Key, field: Text, value: Plain], number]>
+    & Record<'hget', [[key: Key, field: Text], string | null]>
+    & Record<'hmget', [[key: Key, ...fields: Text[]], (string | null)[]]>
+    & Record<'hdel', [[key: Key, ...fields: Text[]], number]>
+    & Record<'hexists', [[key: Key, field: Text], number]>
+    & Record<'hincrby', [[key: Key, field: Text, by: Numeric], number]>
+    & Record<'hincrbyfloat', [[key: Key, field: Text, by: Numeric], string]>
+    // lists
+    & Record<'lpush' | 'rpush', [[key: Key, ...items: Plain[]], number]>
+    & Record<'lpop' | 'rpop', [[key: Key, count: Numeric], string[] | null]>
+    & Record<'lrem', [[key: Key, count: Numeric, item: Plain], number]>
+    & Record<'lset', [[key: Key, index: Numeric, item: Plain], 'OK']>
+    // sets and sorted sets
+    & Record<'sadd' | 'srem' | 'zrem', [[key: Key, members: Plain[]], number]>
+    & Record<'sismember', [[key: Key, member: Plain], Unchecked]>
+    & Record<'smismember', [[key: Key, members: Plain[]], number[]]>
+    & Record<'spop' | 'srandmember' | 'zpopmin' | 'zpopmax', [[key: Key, count: Numeric], string[]]>
+    & Record<'sinter' | 'sunion' | 'sdiff', [[keys: Key[]], string[]]>
+    & Record<'zadd', [[key: Key, xx: 'XX', lt: 'LT', ch: 'CH', incr: 'INCR', ...scoresAndMembers: Plain[]], Unchecked]>
+    & Record<'zscore', [[key: Key, member: Plain], string | null]>
+    & Record<'zincrby', [[key: Key, by: Score, member: Plain], string]>
+    & Record<'zrank' | 'zrevrank', [[key: Key, member: Plain], number | null]>
+    & Record<'zrange', [[key: Key, start: Plain, stop: Plain, by: 'BYLEX', rev: 'REV', ...LimitOptions, scores: 'WITHSCORES'], string[]]>
+    & Record<'zrevrange', [[key: Key, start: Numeric, stop: Numeric, scores: 'WITHSCORES'], string[]]>
+    & Record<'zrangebyscore', [[key: Key, min: Score, max: Score, scores: 'WITHSCORES', ...LimitOptions], string[]]>
+    // scripts and the server
+    & Record<'eval' | 'evalsha', [[script: Text, keyCount: Numeric, ...keysAndArguments: Plain[]], unknown]>
+    & Record<'ping' | 'echo', [[message: Text], string]>
+    & Record<'watch', [[keys: Key[]], 'OK']>
+    & Record<'flushall' | 'flushdb', [[mode: 'SYNC'], 'OK']>
+    & Record<'info', [Text[], string]>
+    & Record<'time', [[], Unchecked]>
+    // blocking commands and subscriptions
+    & Record<'blpop' | 'brpop', [[keys: Key[], seconds: Numeric], [key: string, item: string] | null]>
+    & Record<'bzpopmin' | 'bzpopmax', [[keys: Key[], seconds: Numeric], [key: string, member: string, score: string] | null]>
+    & Record<'blmove', [[source: Key, destination: Key, from: 'RIGHT', to: 'RIGHT', seconds: Numeric], string | null]>
+    & Record<'publish', [[channel: Key, message: Text], number]>
+    & Record<'subscribe' | 'ssubscribe' | 'unsubscribe' | 'sunsubscribe', [Key[], Unchecked]>
+    & Record<'psubscribe' | 'punsubscribe', [string[], Unchecked]>;
+
+  type ScanOptions = [match: 'MATCH', pattern: string, count: 'COUNT', size: Numeric];
+  type LimitOptions = [limit: 'LIMIT', offset: Numeric, count: Numeric];
 
   // biome-ignore format: one name per line would take a hundred lines
   /** The reply types of commands without a typed signature, if the type does not depend on the arguments. */
@@ -1842,9 +2181,9 @@ declare namespace createHelpers {
     /** Discards the commands that were queued since MULTI. */ discard<T = ReplyOf<'discard'>>(...args: Loose): Answer<T, C>;
     /** Returns the serialized value of a key, for RESTORE. */ dump<T = ReplyOf<'dump'>>(...args: Loose): Answer<T, C>;
     /** Returns its argument. */ echo(message: Value): Answer<string, C>;
-    /** Runs a Lua script. */ eval(...args: [script: string, keyCount: number | string, ...keysAndArguments: Loose]): Answer<unknown, C>;
+    /** Runs a Lua script. */ eval(...args: [script: string | Buffer, keyCount: number | string, ...keysAndArguments: Loose]): Answer<unknown, C>;
     /** Runs a Lua script in read-only mode. */ eval_ro<T = ReplyOf<'eval_ro'>>(...args: Loose): Answer<T, C>;
-    /** Runs a Lua script that the server has already loaded, by its SHA-1 digest. */ evalsha(...args: [sha1: string, keyCount: number | string, ...keysAndArguments: Loose]): Answer<unknown, C>;
+    /** Runs a Lua script that the server has already loaded, by its SHA-1 digest. */ evalsha(...args: [sha1: string | Buffer, keyCount: number | string, ...keysAndArguments: Loose]): Answer<unknown, C>;
     /** Runs a loaded Lua script by its SHA-1 digest, in read-only mode. */ evalsha_ro<T = ReplyOf<'evalsha_ro'>>(...args: Loose): Answer<T, C>;
     /** Returns how many of the keys exist. */ exists(...args: Many<Key>): Answer<number, C>;
     /** Sets the time to live of a key in seconds. Returns 1, or 0 if nothing was changed. */ expire(...args: [key: Key, seconds: number | string, ...ExpireCondition]): Answer<number, C>;
@@ -1872,7 +2211,7 @@ declare namespace createHelpers {
     /** Returns a bit of a string. */ getbit<T = ReplyOf<'getbit'>>(...args: Loose): Answer<T, C>;
     /** Returns a string and deletes it. */ getdel(key: Key): Answer<string | null, C>;
     /** Returns the string value of a key, and changes its expiry. */ getex<T = ReplyOf<'getex'>>(...args: Loose): Answer<T, C>;
-    /** Returns a part of a string. Negative positions count from its end. */ getrange(key: Key, start: number, end: number): Answer<string, C>;
+    /** Returns a part of a string. Negative positions count from its end. */ getrange(key: Key, start: Numeric, end: Numeric): Answer<string, C>;
     /** Sets the string value of a key, and returns the previous value. */ getset(key: Key, value: Value): Answer<string | null, C>;
     /** Deletes fields of a hash, and returns the number of deleted fields. */ hdel(...args: [key: Key, ...fields: Many<Value>]): Answer<number, C>;
     /** Returns 1 if a hash has the field, otherwise 0. */ hexists(key: Key, field: Value): Answer<number, C>;
@@ -1910,12 +2249,12 @@ declare namespace createHelpers {
     /** Increments an integer by a given amount, and returns the new value. A missing key counts as 0. */ incrby(key: Key, by: number | string): Answer<number, C>;
     /** Increments a floating-point number by a given amount, and returns the new value. */ incrbyfloat(key: Key, by: number | string): Answer<string, C>;
     /** Increments a number and sets its expiry. */ increx<T = ReplyOf<'increx'>>(...args: Loose): Answer<T, C>;
-    /** Returns information and statistics about the server, such as its version, memory use and replication state. */ info(...args: Many<string>): Answer<string, C>;
+    /** Returns information and statistics about the server, such as its version, memory use and replication state. */ info(...args: Many<Plain>): Answer<string, C>;
     /** Returns all keys that match a pattern. It blocks the server while it runs, so prefer SCAN. */ keys(pattern: string): Answer<string[], C>;
     /** Returns the Unix timestamp of the last successful save to disk. */ lastsave<T = ReplyOf<'lastsave'>>(...args: Loose): Answer<T, C>;
     /** Returns the latency spikes that the server has recorded. */ latency<T = ReplyOf<'latency'>>(...args: Loose): Answer<T, C>;
     /** Returns the longest common subsequence of two strings. */ lcs<T = ReplyOf<'lcs'>>(...args: Loose): Answer<T, C>;
-    /** Returns an item of a list by its position, or null. */ lindex(key: Key, index: number): Answer<string | null, C>;
+    /** Returns an item of a list by its position, or null. */ lindex(key: Key, index: Numeric): Answer<string | null, C>;
     /** Inserts an item before or after another one. */ linsert<T = ReplyOf<'linsert'>>(...args: Loose): Answer<T, C>;
     /** Returns the length of a list. */ llen(key: Key): Answer<number, C>;
     /** Moves an item from one list to another, and returns it. */ lmove<T = ReplyOf<'lmove'>>(...args: Loose): Answer<T, C>;
@@ -1923,14 +2262,14 @@ declare namespace createHelpers {
     /** Pops items from the first non-empty list. */ lmpop<T = ReplyOf<'lmpop'>>(...args: Loose): Answer<T, C>;
     /** Returns a drawing and the version of the server. */ lolwut<T = ReplyOf<'lolwut'>>(...args: Loose): Answer<T, C>;
     /** Removes and returns the first items of a list, or null if the list is empty. */ lpop(key: Key): Answer<string | null, C>;
-    /** Removes and returns the first items of a list, or null if the list is empty. */ lpop(key: Key, count: number): Answer<string[] | null, C>;
+    /** Removes and returns the first items of a list, or null if the list is empty. */ lpop(key: Key, count: Numeric): Answer<string[] | null, C>;
     /** Returns the position of an item in a list, or null. */ lpos<T = ReplyOf<'lpos'>>(...args: Loose): Answer<T, C>;
     /** Prepends items to a list, and returns its new length. */ lpush(...args: [key: Key, ...items: Many<Value>]): Answer<number, C>;
     /** Prepends items to a list, if it exists. */ lpushx<T = ReplyOf<'lpushx'>>(...args: Loose): Answer<T, C>;
-    /** Returns a range of a list. Negative indexes count from the end, so 0, -1 returns the whole list. */ lrange(key: Key, start: number, stop: number): Answer<string[], C>;
-    /** Removes occurrences of an item from a list, and returns the number of removed items. */ lrem(key: Key, count: number, item: Value): Answer<number, C>;
-    /** Replaces the item at a position of a list. */ lset(key: Key, index: number, item: Value): Answer<'OK', C>;
-    /** Trims a list to a range. */ ltrim(key: Key, start: number, stop: number): Answer<'OK', C>;
+    /** Returns a range of a list. Negative indexes count from the end, so 0, -1 returns the whole list. */ lrange(key: Key, start: Numeric, stop: Numeric): Answer<string[], C>;
+    /** Removes occurrences of an item from a list, and returns the number of removed items. */ lrem(key: Key, count: Numeric, item: Value): Answer<number, C>;
+    /** Replaces the item at a position of a list. */ lset(key: Key, index: Numeric, item: Value): Answer<'OK', C>;
+    /** Trims a list to a range. */ ltrim(key: Key, start: Numeric, stop: Numeric): Answer<'OK', C>;
     /** Returns how much memory a key or the server uses. */ memory<T = ReplyOf<'memory'>>(...args: Loose): Answer<T, C>;
     /** Returns several strings, with null for each one that does not exist. */ mget(...args: Many<Key>): Answer<(string | null)[], C>;
     /** Moves keys to another server. */ migrate<T = ReplyOf<'migrate'>>(...args: Loose): Answer<T, C>;
@@ -1950,7 +2289,7 @@ declare namespace createHelpers {
     /** Merges HyperLogLogs into one. */ pfmerge<T = ReplyOf<'pfmerge'>>(...args: Loose): Answer<T, C>;
     /** An internal command for testing the server. */ pfselftest<T = ReplyOf<'pfselftest'>>(...args: Loose): Answer<T, C>;
     /** Returns PONG, or the message. */ ping(): Answer<'PONG', C>;
-    /** Returns PONG, or the message. */ ping(message: string): Answer<string, C>;
+    /** Returns PONG, or the message. */ ping(message: Text): Answer<string, C>;
     /** This is not a real command. The server treats it as an HTTP request and closes the connection. */ post<T = ReplyOf<'post'>>(...args: Loose): Answer<T, C>;
     /** Sets a string that expires after a number of milliseconds. */ psetex(key: Key, milliseconds: number | string, value: Value): Answer<'OK', C>;
     /** Subscribes to all channels that match patterns. Messages are emitted as 'pmessage' events. */ psubscribe(...args: Many<Key>): Answer<number, C>;
@@ -1968,7 +2307,7 @@ declare namespace createHelpers {
     /** An internal command for migrating keys in a Redis Cluster. */ 'restore-asking'<T = ReplyOf<'restore-asking'>>(...args: Loose): Answer<T, C>;
     /** Returns the replication role and state of the server. */ role<T = ReplyOf<'role'>>(...args: Loose): Answer<T, C>;
     /** Removes and returns the last items of a list, or null if the list is empty. */ rpop(key: Key): Answer<string | null, C>;
-    /** Removes and returns the last items of a list, or null if the list is empty. */ rpop(key: Key, count: number): Answer<string[] | null, C>;
+    /** Removes and returns the last items of a list, or null if the list is empty. */ rpop(key: Key, count: Numeric): Answer<string[] | null, C>;
     /** Moves the last item of a list to the front of another. Deprecated in favor of LMOVE. */ rpoplpush<T = ReplyOf<'rpoplpush'>>(...args: Loose): Answer<T, C>;
     /** Appends items to a list, and returns its new length. */ rpush(...args: [key: Key, ...items: Many<Value>]): Answer<number, C>;
     /** Appends items to a list, if it exists. */ rpushx<T = ReplyOf<'rpushx'>>(...args: Loose): Answer<T, C>;
@@ -2016,24 +2355,24 @@ declare namespace createHelpers {
     /** Sets the expiration time of set members as a Unix timestamp in milliseconds. */ spexpireat<T = ReplyOf<'spexpireat'>>(...args: Loose): Answer<T, C>;
     /** Returns the expiration time of set members as a Unix timestamp in milliseconds. */ spexpiretime<T = ReplyOf<'spexpiretime'>>(...args: Loose): Answer<T, C>;
     /** Removes random members of a set, and returns them. */ spop(key: Key): Answer<string | null, C>;
-    /** Removes random members of a set, and returns them. */ spop(key: Key, count: number): Answer<string[], C>;
+    /** Removes random members of a set, and returns them. */ spop(key: Key, count: Numeric): Answer<string[], C>;
     /** Returns the remaining time to live of set members in milliseconds. */ spttl<T = ReplyOf<'spttl'>>(...args: Loose): Answer<T, C>;
     /** Sends a message to a shard channel. */ spublish<T = ReplyOf<'spublish'>>(...args: Loose): Answer<T, C>;
     /** Returns random members of a set. */ srandmember(key: Key): Answer<string | null, C>;
-    /** Returns random members of a set. */ srandmember(key: Key, count: number): Answer<string[], C>;
+    /** Returns random members of a set. */ srandmember(key: Key, count: Numeric): Answer<string[], C>;
     /** Removes members from a set, and returns the number of removed members. */ srem(...args: [key: Key, ...members: Many<Value>]): Answer<number, C>;
     /** Returns a page of members of a set, and the next cursor. */ sscan(...args: [key: Key, cursor: number | string, ...options: Many<Value>]): Answer<[cursor: string, members: string[]], C>;
     /** Returns a page of members of a set, and the next cursor. */ sscan(...args: ScanList): Answer<[cursor: string, members: string[]], C>;
-    /** Subscribes to shard channels. Messages are emitted as 'smessage' events. */ ssubscribe(...args: Many<Key>): Answer<number, C>;
+    /** Subscribes to shard channels. Messages are emitted as 'smessage' events. */ ssubscribe(...args: Many<Plain>): Answer<number, C>;
     /** Deprecated in favor of LCS. */ stralgo<T = ReplyOf<'stralgo'>>(...args: Loose): Answer<T, C>;
     /** Returns the length of a string in bytes. */ strlen(key: Key): Answer<number, C>;
     /** Returns the remaining time to live of set members in seconds. */ sttl<T = ReplyOf<'sttl'>>(...args: Loose): Answer<T, C>;
-    /** Subscribes to channels. Messages are emitted as 'message' events. */ subscribe(...args: Many<Key>): Answer<number, C>;
+    /** Subscribes to channels. Messages are emitted as 'message' events. */ subscribe(...args: Many<Plain>): Answer<number, C>;
     /** Deprecated in favor of GETRANGE. */ substr<T = ReplyOf<'substr'>>(...args: Loose): Answer<T, C>;
     /** Returns the union of sets. */ sunion(...args: Many<Key>): Answer<string[], C>;
     /** Returns the size of the union of sets. */ sunioncard<T = ReplyOf<'sunioncard'>>(...args: Loose): Answer<T, C>;
     /** Stores the union of sets. */ sunionstore<T = ReplyOf<'sunionstore'>>(...args: Loose): Answer<T, C>;
-    /** Unsubscribes from the given shard channels, or from all shard channels if no argument is given. */ sunsubscribe(...args: Many<Key>): Answer<number, C>;
+    /** Unsubscribes from the given shard channels, or from all shard channels if no argument is given. */ sunsubscribe(...args: Many<Plain>): Answer<number, C>;
     /** Exchanges the data of two databases. */ swapdb<T = ReplyOf<'swapdb'>>(...args: Loose): Answer<T, C>;
     /** Returns the server time as a Unix timestamp in seconds, and the microseconds within that second. */ time(): Answer<[seconds: string, microseconds: string], C>;
     /** Marks keys as used, and returns how many of them exist. */ touch(...args: Many<Key>): Answer<number, C>;
@@ -2041,7 +2380,7 @@ declare namespace createHelpers {
     /** Returns the remaining time to live of a key in seconds, -1 if it has no expiry, or -2 if it does not exist. */ ttl(key: Key): Answer<number, C>;
     /** Returns the type of a value, such as string, hash, list, set, zset or stream, or 'none' for a missing key. */ type(key: Key): Answer<string, C>;
     /** Deletes keys like DEL, and frees their memory in the background. */ unlink(...args: Many<Key>): Answer<number, C>;
-    /** Unsubscribes from the given channels, or from all channels if no argument is given. */ unsubscribe(...args: Many<Key>): Answer<number, C>;
+    /** Unsubscribes from the given channels, or from all channels if no argument is given. */ unsubscribe(...args: Many<Plain>): Answer<number, C>;
     /** Stops watching all keys. */ unwatch(): Answer<'OK', C>;
     /** Adds an element with its vector to a vector set. */ vadd<T = ReplyOf<'vadd'>>(...args: Loose): Answer<T, C>;
     /** Returns the number of elements of a vector set. */ vcard<T = ReplyOf<'vcard'>>(...args: Loose): Answer<T, C>;
@@ -2094,9 +2433,9 @@ declare namespace createHelpers {
     /** Pops the members with the lowest or highest scores from the first non-empty sorted set. */ zmpop<T = ReplyOf<'zmpop'>>(...args: Loose): Answer<T, C>;
     /** Returns the scores of several members, with null for each one that does not exist. */ zmscore<T = ReplyOf<'zmscore'>>(...args: Loose): Answer<T, C>;
     /** Removes and returns the members with the highest scores, together with their scores. */ zpopmax(key: Key): Answer<string[], C>;
-    /** Removes and returns the members with the highest scores, together with their scores. */ zpopmax(key: Key, count: number): Answer<string[], C>;
+    /** Removes and returns the members with the highest scores, together with their scores. */ zpopmax(key: Key, count: Numeric): Answer<string[], C>;
     /** Removes and returns the members with the lowest scores, together with their scores. */ zpopmin(key: Key): Answer<string[], C>;
-    /** Removes and returns the members with the lowest scores, together with their scores. */ zpopmin(key: Key, count: number): Answer<string[], C>;
+    /** Removes and returns the members with the lowest scores, together with their scores. */ zpopmin(key: Key, count: Numeric): Answer<string[], C>;
     /** Returns random members of a sorted set. */ zrandmember<T = ReplyOf<'zrandmember'>>(...args: Loose): Answer<T, C>;
     /** Returns members by rank, or with BYSCORE or BYLEX by score or name. */ zrange(...args: [key: Key, start: Score, stop: Score, ...options: Many<Value>]): Answer<string[], C>;
     /** Returns the members within a lexicographical range. */ zrangebylex<T = ReplyOf<'zrangebylex'>>(...args: Loose): Answer<T, C>;
@@ -2106,10 +2445,10 @@ declare namespace createHelpers {
     /** Returns the rank of a member, lowest score first, or null. */ zrank(key: Key, member: Value): Answer<number | null, C>;
     /** Removes members from a sorted set, and returns the number of removed members. */ zrem(...args: [key: Key, ...members: Many<Value>]): Answer<number, C>;
     /** Removes the members within a lexicographical range. */ zremrangebylex<T = ReplyOf<'zremrangebylex'>>(...args: Loose): Answer<T, C>;
-    /** Removes the members between two ranks. */ zremrangebyrank(key: Key, start: number, stop: number): Answer<number, C>;
+    /** Removes the members between two ranks. */ zremrangebyrank(key: Key, start: Numeric, stop: Numeric): Answer<number, C>;
     /** Removes the members with a score within a range. */ zremrangebyscore(key: Key, min: Score, max: Score): Answer<number, C>;
-    /** Returns members by rank, highest score first. */ zrevrange(key: Key, start: number, stop: number): Answer<string[], C>;
-    /** Returns members by rank, highest score first. */ zrevrange(...args: [key: Key, start: number, stop: number, WithScores]): Answer<string[], C>;
+    /** Returns members by rank, highest score first. */ zrevrange(key: Key, start: Numeric, stop: Numeric): Answer<string[], C>;
+    /** Returns members by rank, highest score first. */ zrevrange(...args: [key: Key, start: Numeric, stop: Numeric, WithScores]): Answer<string[], C>;
     /** Returns the members within a lexicographical range, in reverse order. */ zrevrangebylex<T = ReplyOf<'zrevrangebylex'>>(...args: Loose): Answer<T, C>;
     /** Returns the members with a score within a range, highest first. */ zrevrangebyscore<T = ReplyOf<'zrevrangebyscore'>>(...args: Loose): Answer<T, C>;
     /** Returns the rank of a member, highest score first, or null. */ zrevrank(key: Key, member: Value): Answer<number | null, C>;

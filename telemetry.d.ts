@@ -2,28 +2,30 @@ import type { MeterProvider, TracerProvider } from '@opentelemetry/api';
 
 /** The options of `instrument()`. */
 export interface TelemetryOptions {
-  /** Default: the global provider of `@opentelemetry/api`. */
+  /** The provider that creates the spans. By default, this is the global one of `@opentelemetry/api`. */
   tracerProvider?: TracerProvider;
-  /** Default: the global provider of `@opentelemetry/api`. */
+  /** The provider that records the metrics. By default, this is the global one of `@opentelemetry/api`. */
   meterProvider?: MeterProvider;
-  /** Creates spans for commands and transactions. Default: true. */
+  /** If this is true, which is the default, each command and each transaction gets a span. */
   spans?: boolean;
   /**
-   * Creates spans only for commands that are called inside another span, so that background commands start no
-   * traces. Metrics are not affected. Default: false.
+   * If this is true, a command gets a span only if it is called inside another span, so that background
+   * commands start no traces. The option does not affect metrics. It is false by default.
    */
   requireParentSpan?: boolean;
-  /** Records `db.client.operation.duration` and other metrics. Default: true. */
+  /** If this is true, which is the default, `db.client.operation.duration` and other metrics are recorded. */
   metrics?: boolean;
   /**
-   * Reports the connected node as `server.address` and `server.port`, and Valkey as `redis`. By default this
-   * applies only to metrics. `true` also applies it to spans, and `false` disables it.
+   * Decides where the former attributes are used. With those, `server.address` and `server.port` name the
+   * node to which the client is connected, and `db.system.name` is `redis` even for a Valkey server. By
+   * default, metrics have the former attributes and spans do not. With `true`, both have them. With `false`,
+   * neither has them.
    */
   formerAttributes?: boolean;
 }
 
 /**
- * Reports to OpenTelemetry the commands that this thread's clients send or queue.
+ * Reports each command that a client of this thread sends or queues to OpenTelemetry.
  *
  * @example
  * const { instrument } = require('@jambonz/redis-native/telemetry');

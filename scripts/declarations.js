@@ -49,7 +49,7 @@ function docOf(node) {
     .replace(EXAMPLE, '')
     .replace(/^ *@param (\S+)/gm, '\n`$1`:')
     .replace(/^ *@returns/gm, '\nReturns:')
-    .replace(/^ *@throws (\w+)/gm, '\nThrows `$1`')
+    .replace(/^ *@throws (\w+)/gm, '\nIt throws a `$1`')
     .replace(/^ +/gm, '')
     .replace(/\n{3,}/g, '\n\n')
     .trim();

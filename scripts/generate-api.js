@@ -62,7 +62,8 @@ const OMITTED_MEMBERS =
 
 const code = (/** @type {string} */ text) => `\`${text}\``;
 
-const asInIoredis = (/** @type {string[]} */ names) => `As in ioredis: ${names.map(code).join(', ')}.`;
+const asInIoredis = (/** @type {string[]} */ names) =>
+  `These members work as in ioredis: ${names.map(code).join(', ')}.`;
 
 /** Formats a list item with the code on its first line and the description below. @type {(code: string, doc: string) => string} */
 const item = (code, doc) => `- ${code}${doc && `<br>${doc.replace(/\n+/g, ' ')}`}`;
@@ -224,7 +225,7 @@ function otherTypes(page, declarations) {
       const [name] = /\w+(?:<\w+>)?(?= =)/.exec(type.head) ?? [type.name];
       return item(code(isSpelledOut ? `${name} = ${typeOf(type)}` : type.name), type.doc);
     });
-  const named = `\`index.d.ts\` describes ${TYPES_OF_IOREDIS.map(code).join(', ')}.`;
+  const named = `The file \`index.d.ts\` describes the types that work as in ioredis: ${TYPES_OF_IOREDIS.map(code).join(', ')}.`;
   return ['## Other types', '', named, '', ...items, ''];
 }
 
@@ -248,7 +249,7 @@ function apiPage() {
     '`new Redis()`, unless the example creates its own. The examples run inside an `async` function. A comment after `console.log`',
     'shows the output. Durations are in milliseconds unless stated otherwise.',
     '',
-    'Members that work largely as in ioredis are only named. `index.d.ts` describes them, and [compatibility](compatibility.md) compares the clients.',
+    'This page lists only the names of the members that work largely as in ioredis. `index.d.ts` describes them, and [compatibility](compatibility.md) compares the clients.',
     '',
     ...body,
     ...otherTypes(body.join('\n'), Object.values(read).flat())

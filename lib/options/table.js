@@ -21,115 +21,119 @@ const OWN = {
   url: {
     type: 'Unchecked',
     description:
-      '`redis[s]://[[user]:password@]host[:port][/db][?option=value]`. Other options that are set override its parts.'
+      'The address of the server as a URL, in the form `redis://[[user]:password@]host[:port][/db][?option=value]`. The scheme `rediss:` enables TLS. The schemes `valkey:` and `valkeys:` mean the same as `redis:` and `rediss:`. If you also set an option such as `password`, it overrides that part of the URL.'
   },
   commandDeadline: {
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_COMMAND_DEADLINE',
     description:
-      "Time after which a command fails. Without it, a command waits 60 s for a connection, 15 s while the server refuses it, and ten minutes for a reply. The helpers' client [waits longer while nothing answers](production.md#an-outage-of-more-than-60-seconds). Blocking commands and scans can take longer."
+      'The time after which a command that has not finished fails. If you do not set this option, the time depends on what the command waits for. It waits 60 seconds for a connection, and ten minutes for the reply of a connected server. If the server refuses the command temporarily, as with `NOREPLICAS`, the client retries it for 15 seconds. However, a refused write normally fails after only two seconds if a command that depends on it waits behind it, such as a read of the same key. The client that the helper functions use [waits longer while no server answers](production.md#an-outage-of-more-than-60-seconds). Blocking commands and scans can take longer than the deadline.'
   },
   answerDeadline: {
-    implicit: '`commandDeadline`, or else ten minutes (helpers: 20)',
+    implicit: '`commandDeadline`, or else 10 minutes (20 minutes for the helper functions)',
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_ANSWER_DEADLINE',
     description:
-      'Gives a paused or busy server more time to reply. It is never below `commandDeadline`. Without `commandDeadline`, a value that you set also limits the wait for a connection, and is at least 15 s.'
+      'How long a command waits for the reply of a connected server. Use it to give a paused or busy server more time than `commandDeadline` allows. If it is lower than `commandDeadline`, the client uses `commandDeadline` instead. If you set this option without `commandDeadline`, it also limits how long a command waits for a connection, and the client raises a value below 15 seconds to 15 seconds.'
   },
   retry: {
     type: 'Retry',
     default: 'idempotent',
     variable: 'JAMBONES_REDIS_RETRY',
     description:
-      "Which commands are [retried after a lost connection](reliability.md#retries-after-a-lost-connection): `'idempotent'`, `'always'` or `'never'`. Subscriptions and blocking commands can be retried despite `'never'`."
+      "Decides which commands the client [sends again if the connection is lost](reliability.md#retries-after-a-lost-connection) before their reply arrives. With `'idempotent'`, it retries the commands that are safe to run twice, such as `GET` and `SET`. With `'always'`, it also retries commands such as `INCR`, which may then run twice. `'never'` turns these retries off, although the client can still retry subscriptions and blocking commands."
   },
   followPromotion: {
     type: "'early' | 'announced'",
     default: 'early',
     variable: 'JAMBONES_REDIS_FOLLOW_PROMOTION',
     description:
-      "`'early'` uses a promoted replica at once. `'announced'` waits about a second longer for the Sentinels, so a planned failover [loses that second's writes](reliability.md#writes-in-a-failover)."
+      "Decides when the client switches to the new master in a failover. With `'early'`, it uses the replica as soon as that has been promoted. With `'announced'`, it waits until the Sentinels announce the new master, which takes about a second longer. A planned failover then [loses the writes of that second](reliability.md#writes-in-a-failover)."
   },
   holdLimit: {
     default: 3000,
     range: [0, 60_000],
     variable: 'JAMBONES_REDIS_HOLD_LIMIT',
     description:
-      'How long writes wait for each step of a promotion. If it stalls, they continue on the old master.'
+      'While the Sentinels promote a replica, the client holds writes back. This option limits how long it holds them for each step of the promotion. If a step takes longer, the client sends the writes to the old master.'
   },
   heartbeatInterval: {
     implicit: '500 with Sentinels, otherwise 5000',
     range: [20, 600_000],
     variable: 'JAMBONES_REDIS_HEARTBEAT_INTERVAL',
     description:
-      'Interval between checks of the node. Without Sentinels, set it to check an idle connection too.'
+      'The time between the checks with which the client tests its Redis server. Without Sentinels, the client checks an idle connection only if you set this option.'
   },
   suspectAfter: {
     default: 1000,
     range: [50, 600_000],
     variable: 'JAMBONES_REDIS_SUSPECT_AFTER',
     description:
-      'After this long without an awaited reply, the client checks whether the node is alive. Blocking commands do not count.'
+      'If the client has waited this long for a reply and has received none, it checks whether the server is still alive. Waiting for a blocking command, such as `BLPOP`, does not start this check.'
   },
   sentinelTimeout: {
     range: [10, 60_000],
     variable: 'JAMBONES_REDIS_SENTINEL_TIMEOUT',
     description:
-      "Timeout for a Sentinel's connection and replies. By default, the client skips a Sentinel after 400 ms plus four round trips, and disconnects after 10 s."
+      'How long the client waits for a Sentinel to accept a connection or to reply. If you do not set this option, the client continues without a Sentinel that has not replied after 400 ms plus four network round trips, and closes the connection to it after 10 seconds.'
   },
   reconnectDelay: {
     default: 50,
     range: [1, 60_000],
     variable: 'JAMBONES_REDIS_RECONNECT_DELAY',
-    description: 'The delay between connection attempts starts at zero, and grows by this amount.'
+    description:
+      'The amount by which the delay between connection attempts grows. The first delay is zero, and each further failure adds this amount.'
   },
   reconnectDelayMax: {
     default: 2000,
     range: [1, 600_000],
     variable: 'JAMBONES_REDIS_RECONNECT_DELAY_MAX',
-    description: 'Longest delay between connection attempts.'
+    description: 'The longest delay between two connection attempts.'
   },
   queueMaxCommands: {
     implicit: 'no limit',
     range: [0, 2 ** 31],
     variable: 'JAMBONES_REDIS_QUEUE_MAX_COMMANDS',
     description:
-      'How many commands can wait while Redis is unreachable, failing over, [silent](reliability.md#a-silent-server) or refusing writes. Further ones fail with `ERR_REDIS_QUEUE_FULL`. A transaction or a run of pipelined reads can count as one. With blocking commands, more can wait.'
+      'How many commands can wait in the client while Redis is unreachable, is failing over, [does not reply](reliability.md#a-silent-server) or refuses writes. When the limit is reached, further commands fail with `ERR_REDIS_QUEUE_FULL`. A transaction can count as one command, and so can consecutive reads in a pipeline. If the app uses blocking commands, more commands than this can wait.'
   },
   queueMaxBytes: {
     default: 256 * 1024 * 1024,
     range: [0, Number.MAX_SAFE_INTEGER],
     variable: 'JAMBONES_REDIS_QUEUE_MAX_BYTES',
-    description: 'Like `queueMaxCommands`, in bytes.'
+    description:
+      'How many bytes the waiting commands can have in total. The limit applies in the same situations as `queueMaxCommands`, and causes the same error.'
   },
   waitReplicas: {
     default: 0,
     range: [0, 100],
     variable: 'JAMBONES_REDIS_WAIT_REPLICAS',
     description:
-      'A write resolves only after this many replicas [have it](reliability.md#waiting-for-replicas).'
+      'The number of replicas that [must have received a write](reliability.md#waiting-for-replicas) before the client reports the write as successful. With 0, the client does not wait for replicas.'
   },
   waitTimeout: {
     default: 1000,
     range: [1, 60_000],
     variable: 'JAMBONES_REDIS_WAIT_TIMEOUT',
-    description: 'How long a write waits for `waitReplicas`.'
+    description: 'How long the client waits for the replicas that `waitReplicas` requires to confirm a write.'
   },
   sharedWatch: {
     default: true,
-    description: 'If false, `WATCH` works [as in ioredis](compatibility.md#watch-on-a-shared-client).'
+    description:
+      'By default, several callers can use `WATCH` on one client, which tries to keep their watched keys apart. If this option is false, `WATCH` belongs to the connection, [as in ioredis](compatibility.md#watch-on-a-shared-client).'
   },
   passwordRefreshInterval: {
     implicit: '10 s, or 1 s for a password file',
     range: [0, 2 ** 31 - 1],
-    description: 'Interval between calls of a password function. With 0, only new connections call it.'
+    description:
+      'If the password comes from a function or a file, the client fetches it again at this interval, to notice a new password. With 0, the client fetches it only when it opens a connection.'
   },
   slowCommand: {
     default: 0,
     range: [0, 2 ** 31],
     variable: 'JAMBONES_REDIS_SLOW_COMMAND',
     description:
-      'Slower non-blocking commands cause a warning, and appear in [`stats().slow`](api.md#stats). 0 disables this.'
+      'A command that takes longer than this causes a warning, and appears in [`stats().slow`](api.md#stats). Blocking commands are not reported. The value 0 turns these reports off.'
   }
 };
 
@@ -138,192 +142,231 @@ const OWN = {
  * @satisfies {Record<string, Option>}
  */
 const SUPPORTED = {
-  host: { type: 'string', default: 'localhost', description: 'Host name or IP address.' },
-  port: { type: 'Unchecked', default: 6379, range: [1, 65_535], description: 'TCP port.' },
+  host: {
+    type: 'string',
+    default: 'localhost',
+    description: 'The host name or IP address of the Redis server.'
+  },
+  port: {
+    type: 'Unchecked',
+    default: 6379,
+    range: [1, 65_535],
+    description: 'The TCP port of the Redis server.'
+  },
   path: {
     type: 'string',
-    description: 'Unix domain socket, used instead of `host` and `port`, and without TLS.'
+    description:
+      'The path of a Unix domain socket. The client connects to it instead of `host` and `port`, and does not use TLS there.'
   },
   family: {
     type: 'Unchecked',
     default: 0,
     variable: 'JAMBONES_REDIS_FAMILY',
     description:
-      "IP version: 4, 6 (also `'IPv4'`, `'IPv6'`), or 0 for either. With 0, a failed lookup is repeated for IPv4 alone."
+      "The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, if the DNS lookup of a host name fails, the client repeats it for IPv4 addresses alone."
   },
-  username: { type: 'string', description: 'ACL user for the data nodes.' },
+  username: {
+    type: 'string',
+    description:
+      'The ACL user with which the client logs in to the data nodes, which are the master and its replicas.'
+  },
   password: {
     type: 'Unchecked',
     description:
-      'Password for the data nodes: a string, or a [function](configuration.md#short-lived-tokens), which can be async.'
+      'The password for the data nodes. It is a string, or a [function that returns the current password](configuration.md#short-lived-tokens). The function can be async.'
   },
-  db: { default: 0, range: [0, 2 ** 31], description: 'Database number.' },
+  db: { default: 0, range: [0, 2 ** 31], description: 'The number of the database that the client selects.' },
   tls: {
     type: "(Omit<TlsOptions, 'key'> & Pick<ConnectionOptions, 'key'>)",
     description:
-      'Enables TLS for the data nodes, with [these options](#options-in-tls-and-sentineltls) or `{}`.'
+      'Enables TLS for the connections to the data nodes. The value is an object with [TLS options](#options-in-tls-and-sentineltls), or `{}` for the default settings.'
   },
   connectionName: {
     type: 'string',
     variable: 'JAMBONES_REDIS_CONNECTION_NAME',
-    description: 'Name in `CLIENT LIST`. An invalid name is ignored.'
+    description:
+      'The name under which `CLIENT LIST` shows the connection. The client ignores an invalid name.'
   },
-  disableClientInfo: { default: false, description: 'Omits `CLIENT SETINFO`.' },
+  disableClientInfo: {
+    default: false,
+    description:
+      'If this is true, the client does not send `CLIENT SETINFO`, which tells the server the name and version of this library.'
+  },
   clientInfoTag: {
     type: 'string',
     description:
-      'Printable ASCII without spaces. From Redis 7.2 on, `CLIENT LIST` shows the library as `jambonz-redis-native(TAG)`.'
+      'A tag that the client adds to the name of this library. From Redis 7.2 on, `CLIENT LIST` then shows the library as `jambonz-redis-native(TAG)`. The tag must consist of printable ASCII characters without spaces.'
   },
   connectTimeout: {
     default: 10_000,
     range: [0, 2 ** 31],
     variable: 'JAMBONES_REDIS_CONNECT_TIMEOUT',
-    description: 'Timeout for connecting to a data node, including TLS and authentication. 0 disables it.'
+    description:
+      'How long one attempt to connect to a data node may take, including the TLS handshake and the login. With 0, there is no limit.'
   },
   keepAlive: {
     default: 0,
     range: [0, 2 ** 31],
     variable: 'JAMBONES_REDIS_KEEP_ALIVE',
     description:
-      'Idle time before TCP keepalive probes to a data node start. Ten failed probes, one second apart, close the connection. 0 means 5 s, because a subscriber can be idle for hours.'
+      'How long a connection to a data node is idle before the operating system starts to send TCP keepalive probes. It sends them one second apart, and closes the connection if ten of them fail. The value 0 means 5 seconds and does not turn the probes off, because the connection of a subscriber can be idle for hours.'
   },
-  noDelay: { default: true, description: 'Sets `TCP_NODELAY`.' },
+  noDelay: {
+    default: true,
+    description:
+      'If this is true, the client sets `TCP_NODELAY`, so that the operating system sends small packets without delay.'
+  },
   socketTimeout: {
     type: 'number',
-    description: 'Alias of `suspectAfter`. Silence alone does not close the connection.'
+    description:
+      'This is another name for `suspectAfter`. The client does not close a connection only because the server has been silent for this long.'
   },
   commandTimeout: {
     type: 'number',
-    description: 'Alias of `commandDeadline`, counted from the call.'
+    description:
+      'This is another name for `commandDeadline`. The time counts from the moment at which the app calls the command.'
   },
   keyPrefix: {
     type: 'Unchecked',
     default: '',
     description:
-      'Prefix for keys. As in ioredis, it does not apply to match patterns, or to unknown commands such as `JSON.GET`.'
+      'The client puts this prefix before the keys of each command. As in ioredis, it does not add the prefix to match patterns, or to the keys of commands that it does not know, such as `JSON.GET`.'
   },
   lazyConnect: {
     default: false,
-    description: 'Connects only at the first command or `connect()`.'
+    description:
+      'If this is true, the client does not connect until the app calls its first command or `connect()`.'
   },
   enableOfflineQueue: {
     default: true,
-    description: 'If false, commands fail with `ERR_REDIS_OFFLINE` while disconnected.'
+    description:
+      'By default, commands wait while the client has no connection. If this is false, they fail with `ERR_REDIS_OFFLINE` instead.'
   },
   enableReadyCheck: {
     default: true,
     description:
-      'If false, the client can send `SCRIPT KILL` to a `BUSY` server. This needs `db: 0`, because such a server rejects `SELECT`.'
+      'By default, the client does not finish connecting to a server that replies `BUSY` because a script is running. Set this to false for a client that must send `SCRIPT KILL` to such a server. That client also needs `db: 0`, because a busy server rejects `SELECT`.'
   },
   retryStrategy: {
     type: '((failures: number) => unknown) | null',
-    implicit: 'see `reconnectDelay`',
+    implicit: 'the delays that `reconnectDelay` describes',
     description:
-      'Function from the number of consecutive failures to the next delay. A result other than a number closes the client, as does `retryStrategy: null`. A Sentinel failover ends the delay early.'
+      'A function that decides when the client tries to connect again. It receives the number of consecutive failures, and returns the delay before the next attempt. If it returns anything other than a number, the client closes. With `retryStrategy: null`, the client also closes instead of reconnecting. If the Sentinels fail over during a delay, the client does not wait for the end of that delay.'
   },
   maxRetriesPerRequest: {
     type: 'number | null',
-    implicit: 'no limit (ioredis: 20)',
+    implicit: 'no limit (20 in ioredis)',
     description:
-      'With N, queued commands fail with `MaxRetriesPerRequestError` after every N + 1 consecutive connection failures, including a lost connection. With `null` or `false`, commands wait up to 24 days for a connection and a reply. The queue limits, and deadlines that you set, still apply.'
+      'If this is a number N, the waiting commands fail with `MaxRetriesPerRequestError` each time that the connection has failed N + 1 times in a row. Losing an established connection counts as one failure. If this is `null` or `false`, commands wait up to 24 days for a connection and for a reply. The queue limits, and any deadlines that you set, still apply.'
   },
   reconnectOnError: {
     type: '((error: ReplyError) => boolean | 0 | 1 | 2) | null',
     description:
-      "Function that receives an error reply. `true` or 1 reconnects; 2 also retries a command outside a transaction. It sees refusals such as `READONLY` only after the client's retries. It is not called for subscriptions, `AUTH`, `SELECT`, or blocking commands outside a transaction."
+      'A function that the client calls with an error reply from the server. If it returns `true` or 1, the client reconnects. If it returns 2, the client reconnects and also sends the command again, unless the command is part of a transaction. The client first retries temporary refusals such as `READONLY` by itself, and calls the function only after those retries. It does not call the function for errors of subscriptions, `AUTH` or `SELECT`, or of blocking commands outside a transaction.'
   },
   autoResendUnfulfilledCommands: {
     default: true,
-    description: "`false` means `retry: 'never'`."
+    description: "Setting this to false has the same effect as `retry: 'never'`."
   },
   autoResubscribe: {
     default: true,
-    description: 'Restores subscriptions after a reconnection.'
+    description: 'If this is true, the client subscribes to its channels again after it has reconnected.'
   },
   blockingTimeout: {
     type: 'number',
     description:
-      'A blocking pop or read with timeout 0 resolves to null at most this long after the call. So does one that is called without a connection. Others do so after their timeout plus `blockingTimeoutGrace`. Without this option, a command fails after its nonzero timeout plus the deadline.'
+      'Makes a blocking pop or read, such as `BLPOP` or `XREAD BLOCK`, resolve to `null` if the server does not reply in time. If the command has the timeout 0, which means that it would wait forever, it resolves to `null` at most `blockingTimeout` after the call. The same limit applies to a command that is called while the client has no connection. Any other command resolves to `null` after its own timeout plus `blockingTimeoutGrace`. If you do not set this option, a command whose timeout is not 0 fails with an error if it has no reply after its own timeout plus the command deadline.'
   },
   blockingTimeoutGrace: {
     type: 'number',
     implicit: '100',
-    description: 'Extra time for a reply, with `blockingTimeout`.'
+    description:
+      "How much longer than a blocking command's own timeout the client waits for the reply. This option applies only if `blockingTimeout` is set."
   },
   readOnly: {
     default: false,
     description:
-      "Sends `READONLY` on connecting. Without Sentinels, the client then neither warns about a replica nor prefers the master among a host's addresses."
+      'If this is true, the client sends `READONLY` when it connects. Without Sentinels, it then does not warn if its server is a replica. It also no longer prefers the master if the host name has several addresses.'
   },
   monitor: {
     type: 'boolean',
     implicit: 'false',
-    description: 'Starts in monitor mode, like `monitor()`.'
+    description:
+      'If this is true, the client starts in monitor mode, like the client that `monitor()` returns.'
   },
   stringNumbers: {
     default: false,
-    description: 'Returns integers as strings.'
+    description: 'If this is true, the client returns integer replies as strings.'
   },
   showFriendlyErrorStack: {
     default: false,
-    description: 'Most error stacks show the calling code. This slows down every command.'
+    description:
+      'If this is true, the stack traces of most errors show the code that called the command. This slows down every command.'
   },
   scripts: {
     type: 'Record<string, ScriptDefinition>',
     default: {},
-    description: 'Lua scripts by name, each passed to `defineCommand()`.'
+    description:
+      'An object that maps names to the definitions of Lua scripts. The client passes each of them to `defineCommand()`, which adds the script as a method.'
   },
   sentinels: {
     type: 'Array<{ host?: string; port?: Unchecked; family?: number }> | null',
-    description: 'Sentinels as `{host, port}`, with the default port 26379. The client discovers the others.'
+    description:
+      'A list of Sentinel addresses, each as `{host, port}`. The default port is 26379. The client asks these Sentinels for the addresses of the other Sentinels.'
   },
   name: {
     type: 'string',
-    description: 'Master group, as named in `sentinel monitor`. Required with `sentinels`.'
+    description:
+      'The name under which the Sentinels know the master, as in their `sentinel monitor` line. This option is required with `sentinels`.'
   },
   role: {
     type: "'master' | 'replica' | 'slave' | 'slave-master'",
     default: 'master',
     description:
-      "`'slave'` (also `'replica'`, `'slave-master'`) reads from a replica, or from the master if none is healthy."
+      "With `'slave'`, the client reads from a replica instead of the master. If no replica is healthy, it reads from the master. The values `'replica'` and `'slave-master'` mean the same."
   },
-  sentinelUsername: { type: 'string', description: 'ACL user for the Sentinels.' },
+  sentinelUsername: {
+    type: 'string',
+    description: 'The ACL user with which the client logs in to the Sentinels.'
+  },
   sentinelPassword: {
     type: 'Unchecked',
-    description: 'Like `password`, for the Sentinels.'
+    description: 'The password for the Sentinels. Like `password`, it is a string or a function.'
   },
   sentinelTLS: {
     type: "(Omit<TlsOptions, 'key'> & Pick<ConnectionOptions, 'key'>)",
-    description: 'Like `tls`, for the Sentinels.'
+    description: 'Enables TLS for the connections to the Sentinels. It takes the same options as `tls`.'
   },
-  sentinelCommandTimeout: { type: 'number', description: 'Alias of `sentinelTimeout`.' },
+  sentinelCommandTimeout: { type: 'number', description: 'This is another name for `sentinelTimeout`.' },
   sentinelRetryStrategy: {
     type: '((failures: number) => unknown) | null',
-    implicit: 'see `reconnectDelay`',
-    description: 'Like `retryStrategy`, while no Sentinel replies or knows the master group.'
+    implicit: 'the delays that `reconnectDelay` describes',
+    description:
+      'A function like `retryStrategy`. The client uses it while no Sentinel replies, or while no Sentinel knows the master that `name` refers to.'
   },
   updateSentinels: {
     default: true,
     variable: 'JAMBONES_REDIS_UPDATE_SENTINELS',
-    description: 'If false, the client uses only the configured Sentinels.'
+    description:
+      'If this is false, the client uses only the Sentinels that you have configured, and not those that it could discover.'
   },
   natMap: {
     type: 'Record<string, Address> | ((announced: string) => Address | null | undefined)',
     variable: 'JAMBONES_REDIS_NAT_MAP',
     description:
-      'Maps announced addresses (`host:port`) to reachable ones: an object, or a synchronous function whose results are cached. The variable takes comma-separated `ANNOUNCED:PORT=REACHABLE:PORT` pairs.'
+      'Translates the addresses that the servers announce into addresses that the app can reach, for example through NAT. The value is an object whose keys are the announced addresses as `host:port`, or a synchronous function that receives such an address. The client caches the results of the function. The environment variable takes pairs in the form `ANNOUNCED:PORT=REACHABLE:PORT`, separated by commas.'
   },
   protocol: {
     type: '2 | 3',
     default: 2,
     description:
-      '3 requests RESP3 (the default of ioredis 6) and falls back to RESP2 if the server rejects it. Push messages outside pub/sub become `push` events.'
+      'The version of the Redis protocol. With 3, which is the default of ioredis 6, the client requests RESP3, and uses RESP2 if the server rejects that. The client emits RESP3 push messages that do not belong to pub/sub as `push` events.'
   },
   replyMapping: {
     type: "'legacy' | 'resp3'",
     default: 'legacy',
     description:
-      "`'resp3'` requires `protocol: 3`, and returns RESP3 maps as objects, doubles as numbers and big numbers as BigInt. `'legacy'` returns RESP2's values for Redis' core commands."
+      "Decides which JavaScript values the client returns for RESP3 replies. With `'legacy'`, the core commands of Redis return the same values as with RESP2. With `'resp3'`, the client returns maps as objects, doubles as numbers, and big numbers as BigInt. The value `'resp3'` requires `protocol: 3`."
   }
 };
 
@@ -332,11 +375,14 @@ const SUPPORTED = {
  * @satisfies {Record<string, Option>}
  */
 const IGNORED = {
-  enableTLSForSentinelMode: { type: 'boolean', description: '`tls` also applies in Sentinel mode.' },
+  enableTLSForSentinelMode: {
+    type: 'boolean',
+    description: 'The option `tls` always applies to the data nodes, also when the client uses Sentinels.'
+  },
   failoverDetector: { type: 'boolean', description: 'The client always watches for failovers.' },
   sentinelReconnectStrategy: {
     type: '((failures: number) => unknown)',
-    description: 'Sentinel connections use a built-in schedule.'
+    description: 'The client reconnects to Sentinels on a built-in schedule.'
   },
   sentinelMaxConnections: {
     type: 'number',
@@ -344,23 +390,23 @@ const IGNORED = {
   },
   disconnectTimeout: {
     type: 'number',
-    description: '`disconnect()` waits at most two seconds for replies.'
+    description: '`disconnect()` always waits at most two seconds for outstanding replies.'
   },
   maxLoadingRetryTime: {
     type: 'number | null',
-    description: 'The client keeps waiting for a loading server.'
+    description: 'The client keeps waiting for a server that is loading its data.'
   },
   // Some packages read the default.
   enableAutoPipelining: {
     default: false,
-    description: 'The client batches the commands of each tick.'
+    description: 'The client always sends the commands of one event loop tick together.'
   },
   autoPipeliningIgnoredCommands: {
     type: 'string[]',
-    description: 'The client batches the commands of each tick.'
+    description: 'The client always sends the commands of one event loop tick together.'
   },
-  offlineQueue: { type: 'boolean', description: 'No effect in ioredis either.' },
-  commandQueue: { type: 'boolean', description: 'No effect in ioredis either.' },
+  offlineQueue: { type: 'boolean', description: 'The option has no effect in ioredis either.' },
+  commandQueue: { type: 'boolean', description: 'The option has no effect in ioredis either.' },
   maintNotifications: { type: 'string', description: 'The client does not use maintenance notifications.' },
   maintEndpointType: { type: 'string', description: 'The client does not use maintenance notifications.' },
   maintRelaxedCommandTimeout: {

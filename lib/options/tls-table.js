@@ -5,23 +5,26 @@
 
 /** The supported options, each with its description in Markdown. */
 const SUPPORTED = {
-  ca: 'CA certificates in PEM format, or a list of them. The default is [the CAs that Node.js trusts](../SECURITY.md#tls).',
-  cert: 'Client certificate and its chain in PEM format.',
-  key: 'Private key in PEM format. If this is a list, the first key is used.',
-  passphrase: 'Passphrase of `key`; not supported with `files.key`.',
-  servername: 'Name that the server certificate must match. The default is the host.',
+  ca: 'The certificates of the CAs that the client trusts, in PEM format. The value can also be a list of such certificates. By default, the client uses [the CAs that Node.js trusts](../SECURITY.md#tls).',
+  cert: 'The client certificate and its chain, in PEM format.',
+  key: 'The private key of the client certificate, in PEM format. If the value is a list, the client uses the first key.',
+  passphrase:
+    'The passphrase that decrypts `key`. A passphrase is not supported for a key that comes from `files.key`.',
+  servername:
+    'The name that the certificate of the server must match. By default, this is the host that the client connects to.',
   checkServerIdentity:
-    'Function that replaces the check of the name, as in Node.js. It is called for each connection with a verified certificate chain, before a password is sent.',
+    'A function that checks the name in the certificate of the server, and replaces the built-in check of that name, as in Node.js. The client calls it for each connection whose certificate chain it has verified, before it sends a password.',
   rejectUnauthorized:
-    '`false` turns off the verification of the server certificate. `NODE_TLS_REJECT_UNAUTHORIZED=0` has the same effect if the object lacks this property, and causes a warning.',
-  minVersion: "`'TLSv1.2'` or `'TLSv1.3'`.",
+    'If this is `false`, the client does not verify the certificate of the server. If the TLS options lack this property, the environment variable `NODE_TLS_REJECT_UNAUTHORIZED=0` has the same effect, and causes a warning.',
+  minVersion: "The oldest TLS version that the client accepts: `'TLSv1.2'` or `'TLSv1.3'`.",
   maxVersion:
-    "`'TLSv1.2'` or `'TLSv1.3'`. P-521 and RSA-PSS keys, and an Ed448 key of the server, require TLS 1.3.",
-  secureProtocol: "`'TLS_method'` or `'TLSv1_2_method'`.",
-  host: 'In `tls`, these override the client options, and are not allowed with Sentinels. `sentinelTLS` ignores them.',
-  port: 'In `tls`, these override the client options, and are not allowed with Sentinels. `sentinelTLS` ignores them.',
+    "The newest TLS version that the client uses: `'TLSv1.2'` or `'TLSv1.3'`. TLS 1.3 is required if a certificate has a P-521 or RSA-PSS key, or if the server has an Ed448 key.",
+  secureProtocol:
+    "The older way of Node.js to choose the TLS version. The client accepts `'TLS_method'` and `'TLSv1_2_method'`.",
+  host: 'In `tls`, these options override the `host` and `port` of the client, and are not allowed if the client uses Sentinels. In `sentinelTLS`, the client ignores them.',
+  port: 'In `tls`, these options override the `host` and `port` of the client, and are not allowed if the client uses Sentinels. In `sentinelTLS`, the client ignores them.',
   files:
-    'Paths of PEM files as `{ca, cert, key}`. They are read for each new connection. Other keys cause only a warning.'
+    'The paths of PEM files, as `{ca, cert, key}`. The client reads the files again for each new connection. Any other property in this object only causes a warning.'
 };
 
 /** These options are accepted and have no effect, for the given reason. */
@@ -36,8 +39,8 @@ const IGNORED = {
   server: 'These options apply only to servers.',
   SNICallback: 'These options apply only to servers.',
   ALPNCallback: 'These options apply only to servers.',
-  minDHSize: 'Finite-field Diffie-Hellman is never used.',
-  session: 'Sessions are resumed automatically.',
+  minDHSize: 'The client never uses finite-field Diffie-Hellman, to which this option applies.',
+  session: 'The client resumes TLS sessions automatically.',
   enableTrace: 'These options do not affect the connection.',
   highWaterMark: 'These options do not affect the connection.',
   allowHalfOpen: 'The connection is closed when either side ends it.',

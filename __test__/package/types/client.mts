@@ -140,6 +140,9 @@ export { results, text };
 // scripts
 c.defineCommand('mine', { lua: 'return 1', numberOfKeys: 0, readOnly: true });
 new Redis({ scripts: { mine: { lua: 'return 1' } } });
+c.defineCommand('mine', { lua: Buffer.from('return 1') });
+new Redis({ scripts: { mine: { lua: Buffer.from('return 1') } } });
+c.eval(Buffer.from('return 1'), 0);
 // @ts-expect-error without a text
 c.defineCommand('mine', { numberOfKeys: 0 });
 
