@@ -384,7 +384,7 @@ declare namespace createHelpers {
     reconnectDelayMax?: number | undefined;
     /**
      * How many commands can wait in the client while Redis is unreachable, is failing over, does not reply
-     * (docs/reliability.md) or refuses writes. When the limit is reached, further commands fail with
+     * (docs/rare-cases.md) or refuses writes. When the limit is reached, further commands fail with
      * `ERR_REDIS_QUEUE_FULL`. A transaction can count as one command, and so can consecutive reads in a
      * pipeline. If the app uses blocking commands, more commands than this can wait. Range: 0 to 2^31.
      * Default: no limit.
@@ -1762,13 +1762,13 @@ declare namespace createHelpers {
   }
 
   /** A command method that takes any arguments and an optional callback. */
-  interface OtherCommand<C extends Context, R = unknown, LastReply = R> {
+  interface OtherCommand<C extends Context, R = unknown> {
     // `R` is the type of the usual reply.
     <T = R>(...args: Loose): Answer<T, C>;
     <T = R>(...args: [...args: Loose, callback: Callback<T>]): Answer<T, C>;
-    // No call needs this overload. It serves the same purpose as `LastOverload`, and its reply follows the
-    // same rule as those in `LastForms`.
-    (...args: Loose): Answer<LastReply, C>;
+    // No call needs this overload. It serves the same purpose as `LastOverload`. Its reply is not checked, so
+    // that a mock may resolve to any value.
+    (...args: Loose): Answer<Unchecked, C>;
   }
 
   type ReplyOf<K> = K extends keyof Replies ? Replies[K] : unknown;
@@ -1824,7 +1824,7 @@ declare namespace createHelpers {
   type Commands<C extends Context> = RedisCommands<C> & {
     [K in keyof RedisCommands<C>]: K extends keyof Signatures
       ? Overloads<Signatures[K], C, false> & LastOverload<LastFormOf<K>, C, false>
-      : OtherCommand<C, ReplyOf<K>, K extends 'lpos' | 'spublish' ? Unchecked : ReplyOf<K>>;
+      : OtherCommand<C, ReplyOf<K>>;
   } & {
     [K in keyof RedisCommands<C> as `${K}Buffer`]: K extends keyof Signatures
       ? Overloads<Signatures[K], C, true> & LastOverload<LastFormOf<K>, C, true>

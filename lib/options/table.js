@@ -27,7 +27,7 @@ const OWN = {
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_COMMAND_DEADLINE',
     description:
-      'The time after which a command that has not finished fails. If you do not set this option, the time depends on what the command waits for. It waits 60 seconds for a connection, and ten minutes for the reply of a connected server. If the server refuses the command temporarily, as with `NOREPLICAS`, the client retries it for 15 seconds. However, a refused write normally fails after only two seconds if a command that depends on it waits behind it, such as a read of the same key. The client that the helper functions use [waits longer while no server answers](production.md#an-outage-of-more-than-60-seconds). Blocking commands and scans can take longer than the deadline.'
+      'The time after which a command that has not finished fails. If you do not set this option, the time depends on what the command waits for. It waits 60 seconds for a connection, and ten minutes for the reply of a connected server. If the server refuses the command temporarily, as with `NOREPLICAS`, the client retries it for 15 seconds. However, a refused write normally fails after only two seconds if a command that depends on it waits behind it, such as a read of the same key. The client that the helper functions use [waits longer while no server answers](production.md#how-long-commands-wait). Blocking commands and scans can take longer than the deadline.'
   },
   answerDeadline: {
     implicit: '`commandDeadline`, or else 10 minutes (20 minutes for the helper functions)',
@@ -95,7 +95,7 @@ const OWN = {
     range: [0, 2 ** 31],
     variable: 'JAMBONES_REDIS_QUEUE_MAX_COMMANDS',
     description:
-      'How many commands can wait in the client while Redis is unreachable, is failing over, [does not reply](reliability.md#a-silent-server) or refuses writes. When the limit is reached, further commands fail with `ERR_REDIS_QUEUE_FULL`. A transaction can count as one command, and so can consecutive reads in a pipeline. If the app uses blocking commands, more commands than this can wait.'
+      'How many commands can wait in the client while Redis is unreachable, is failing over, [does not reply](rare-cases.md#the-server-stops-replying) or refuses writes. When the limit is reached, further commands fail with `ERR_REDIS_QUEUE_FULL`. A transaction can count as one command, and so can consecutive reads in a pipeline. If the app uses blocking commands, more commands than this can wait.'
   },
   queueMaxBytes: {
     default: 256 * 1024 * 1024,

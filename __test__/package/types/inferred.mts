@@ -53,6 +53,7 @@ resolvesTo<string | null | undefined>()(promisify(redis.get).bind(redis)('key'))
 resolvesTo<'OK' | undefined>()(promisify(redis.setex).bind(redis)('key', 60, 'value'));
 resolvesTo<string | null>()(((...args: Parameters<Redis['get']>) => redis.get(...args))('key'));
 resolvesTo<number>()(((...args: Parameters<Redis['xlen']>) => redis.xlen(...args))('stream'));
+export const anyReply: ReturnType<Redis['xrange']> = Promise.resolve([['1-0', { field: 'value' }]]);
 export const transaction: ReturnType<Redis['multi']> = redis.pipeline();
 
 export const fake: Partial<Redis> = {
