@@ -68,6 +68,21 @@ function inside() {
       assert.equal(await reply, 'PONG');
     });
 
+    it('is followed to IPv6 later, if the server at its IPv4 address becomes a replica', async (t) => {
+      let answer;
+      names.set('moved.test', { a: ['127.0.0.1'], aaaaAfter: new Promise((resolve) => (answer = resolve)) });
+      const four = await redisFor(t);
+      const six = await redisFor(t, { host: '::1', port: four.port });
+      const { client } = clientFor(t, { host: 'moved.test', port: four.port, ...PATIENCE });
+      await client.ping();
+      answer();
+
+      names.set('moved.test', { a: ['127.0.0.1'], aaaa: ['::1'] });
+      await four.cli('REPLICAOF', '::1', six.port);
+      await client.set('k', 'six');
+      assert.equal(await six.cli('GET', 'k'), 'six');
+    });
+
     it('is reached by IPv6 in the first attempt of each client, if IPv4 is refused', async (t) => {
       let answer;
       const aaaaAfter = new Promise((resolve) => (answer = resolve));

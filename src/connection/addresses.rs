@@ -25,13 +25,12 @@ const BETTER_ADDRESS_WAIT: Duration = Duration::from_secs(2);
 /// that `is_preferred`, or otherwise the first that succeeded. It does not fail before a slower lookup has ended.
 /// `family` is 4, 6, or 0 for both.
 pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
-    resolved: Resolved,
+    Resolved { addresses: mut known, mut slower }: Resolved,
     address: &Address,
     family: u8,
     set_up: impl Fn(TcpStream, SocketAddr) -> F,
     is_preferred: impl Fn(&T) -> bool,
 ) -> Result<T, Error> {
-    let Resolved { addresses: mut known, mut slower } = resolved;
     let mut untried = VecDeque::from(known.clone());
     let mut connecting = FuturesUnordered::new();
     let mut setting_up = FuturesUnordered::new();
@@ -56,21 +55,21 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
         tokio::select! {
             Some((connected, ip)) = connecting.next() => match connected {
                 Ok(stream) => {
-                    note_connected(address);
                     setting_up.push(set_up(stream, ip));
                     next_start = Instant::now() + HANDSHAKE_HEAD_START;
                 }
                 Err(error) => {
-                    // A refusal comes from the server's host, so it tells more than an address without a route.
-                    let refusal = outcome.connect_error.take().filter(Error::is_refused);
-                    outcome.connect_error = refusal.or_else(|| Some(Error::io("connect", &error)));
+                    outcome.note_connect_error(Error::io("connect", &error));
                     next_start = Instant::now();
                 }
             },
             Some(result) = setting_up.next() => {
                 next_start = Instant::now();
                 match result {
-                    Ok(value) if is_preferred(&value) => return Ok(value),
+                    Ok(value) if is_preferred(&value) => {
+                        note_connected(address);
+                        return Ok(value);
+                    }
                     Ok(value) => _ = outcome.second_best.get_or_insert((value, next_start)),
                     // More attempts with the same credentials could lock the account.
                     Err(error) if error.is_auth() && outcome.second_best.is_none() => return Err(error),
@@ -91,9 +90,7 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
                 resolving.set(resolve_later(address, family));
             }
             () = sleep_until(next_start), if !untried.is_empty() => {}
-            () = sleep_until(give_up_at.unwrap_or(next_start)), if give_up_at.is_some() => {
-                return outcome.finish(address);
-            }
+            Some(()) = OptionFuture::from(give_up_at.map(sleep_until)) => return outcome.finish(address),
         }
     }
 }
@@ -120,6 +117,11 @@ impl<T> Default for Outcome<T> {
 }
 
 impl<T> Outcome<T> {
+    /// A refusal comes from the server's host, so it tells more than an address without a route.
+    fn note_connect_error(&mut self, error: Error) {
+        self.connect_error = self.connect_error.take().filter(Error::is_refused).or(Some(error));
+    }
+
     /// The error of a server that was reached is more useful than that of an address where none listens.
     fn finish(self, address: &Address) -> Result<T, Error> {
         let no_address = || Error::not_found(&address.host, "no address of the wanted family");

@@ -27,7 +27,7 @@ type Lookup = Shared<BoxFuture<'static, Result<Vec<SocketAddr>, Error>>>;
 
 #[derive(Default)]
 struct Ipv4First {
-    /// The addresses of the last lookup have accepted a connection.
+    /// The addresses of the last lookup have led to a suitable server.
     has_connected: bool,
     /// Another thread is trying both families.
     is_trying_both: bool,
@@ -60,14 +60,16 @@ pub async fn resolve(address: &Address, family: u8) -> Result<Resolved, Error> {
     };
 
     let with_port = move |mut found: Vec<SocketAddr>| {
-        found.iter_mut().for_each(|it| it.set_port(port));
+        for address in &mut found {
+            address.set_port(port);
+        }
         found
     };
     let slower = slower.map(|it| it.map(move |found| with_port(found.unwrap_or_default())));
     Ok(Resolved { addresses: with_port(found), slower: slower.map(|it| it.boxed().shared()) })
 }
 
-/// Records that an address of this host has accepted a connection.
+/// Records that an address of this host has led to a suitable server.
 pub fn note_connected(address: &Address) {
     if let Some(state) = IPV4_FIRST.locked().get_mut(&address.host) {
         state.has_connected = true;
@@ -106,7 +108,7 @@ async fn look_up_any(host: String) -> Result<(Vec<SocketAddr>, Option<Lookup>), 
     }
 }
 
-/// If the last IPv4 addresses have led to no connection, the server may now need IPv6. The other lookup can take
+/// If the last IPv4 addresses have led to no suitable server, the server may now need IPv6. The other lookup can take
 /// seconds, so only later attempts use its result.
 fn try_both_unless_connected(host: &str) {
     let mut names = IPV4_FIRST.locked();
