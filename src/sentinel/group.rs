@@ -5,7 +5,8 @@ use super::{SentinelId, View};
 use crate::address::Address;
 use crate::config::{Config, SentinelGroup};
 use crate::sync::Lock;
-use crate::time::millis;
+use crate::time::{Millis, millis};
+use futures_util::future::join_all;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
@@ -16,6 +17,8 @@ use tokio::task::AbortHandle;
 /// Clients detect a pause of the process by a gap in these notifications, so the interval must stay well below the
 /// length of such a pause (500 ms).
 const LIVENESS_INTERVAL: Duration = Duration::from_millis(250);
+/// The pause after a check whether the configured addresses have moved.
+const RECHECK_PAUSE: Duration = Duration::from_secs(2);
 
 /// A report of a Sentinel, with the view that results from it.
 #[derive(Debug, Clone)]
@@ -48,6 +51,8 @@ struct State {
     view: Arc<View>,
     peers: BTreeMap<SentinelId, PeerTask>,
     listeners: Vec<Weak<Listener>>,
+    /// The last check whether the configured addresses have moved.
+    recheck: Option<Task>,
 }
 
 impl State {
@@ -56,15 +61,28 @@ impl State {
     }
 }
 
-/// The task that monitors one Sentinel. It is aborted on drop.
+/// The task that monitors one Sentinel.
 struct PeerTask {
     wake: Arc<Notify>,
-    task: AbortHandle,
+    task: Task,
 }
 
-impl Drop for PeerTask {
+/// A task that is aborted on drop.
+struct Task(AbortHandle);
+
+impl Task {
+    fn spawn(future: impl Future<Output = ()> + Send + 'static) -> Self {
+        Self(tokio::spawn(future).abort_handle())
+    }
+
+    fn is_finished(&self) -> bool {
+        self.0.is_finished()
+    }
+}
+
+impl Drop for Task {
     fn drop(&mut self) {
-        self.task.abort();
+        self.0.abort();
     }
 }
 
@@ -103,6 +121,26 @@ impl Subscription {
     /// Records that the client has found no node, or that its node refuses writes.
     pub fn unserved(&self) {
         self.group.apply(0, PeerReport::Unserved);
+    }
+
+    /// Checks in the background whether the configured addresses have moved to a new deployment, if the Sentinels have
+    /// given up. The client has found no node for `unserved_for`.
+    pub fn recheck_addresses(&self, unserved_for: Millis) {
+        let mut state = self.group.state();
+        let addresses = state.view.addresses_to_recheck(unserved_for);
+        if addresses.is_empty() || state.recheck.as_ref().is_some_and(|it| !it.is_finished()) {
+            return;
+        }
+
+        let probes = join_all(addresses.into_iter().map(|it| self.group.silent_peer(it).probe()));
+        let group = Arc::downgrade(&self.group);
+        state.recheck = Some(Task::spawn(async move {
+            let found = probes.await;
+            if let Some(group) = group.upgrade() {
+                group.restart_if_moved(&found, unserved_for);
+            }
+            tokio::time::sleep(RECHECK_PAUSE).await;
+        }));
     }
 
     /// False if the credentials of the client have changed, so that it needs another subscription.
@@ -197,7 +235,27 @@ impl Group {
         let settings = self.settings.clone();
         let peer =
             Peer::new(config, settings, address.clone(), reports, has_answer, Arc::clone(&wake));
-        PeerTask { wake, task: tokio::spawn(peer.run()).abort_handle() }
+        PeerTask { wake, task: Task::spawn(peer.run()) }
+    }
+
+    /// A peer that reports nothing, because its failure says nothing about the Sentinel that is connected.
+    fn silent_peer(&self, address: Address) -> Peer {
+        let (config, settings) = (Arc::clone(&self.config), self.settings.clone());
+        Peer::new(config, settings, address, Box::new(drop), Box::new(|| false), Arc::default())
+    }
+
+    /// Starts again from the configured addresses, as a new process would. The old Sentinels are forgotten, so that the
+    /// clients do not return to the retired nodes if those are started again.
+    fn restart_if_moved(self: &Arc<Self>, found: &[Option<Vec<PeerReport>>], unserved_for: Millis) {
+        let mut state = self.state();
+        let has_recovered = state.view.addresses_to_recheck(unserved_for).is_empty();
+        if has_recovered || !state.view.has_moved(found) {
+            return;
+        }
+
+        state.view = Arc::new(View::new(&self.settings.seeds, self.settings.learn));
+        state.peers.clear();
+        self.sync_peers(&mut state);
     }
 
     fn apply(self: &Arc<Self>, by: SentinelId, report: PeerReport) {

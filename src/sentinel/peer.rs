@@ -160,6 +160,12 @@ impl Peer {
         }
     }
 
+    /// Connects and polls once, instead of running.
+    pub async fn probe(self) -> Option<Vec<PeerReport>> {
+        let mut connections = self.connect(None).await.ok()?;
+        self.ask(&mut connections.queries).await.ok()
+    }
+
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.locked()
     }
@@ -364,19 +370,25 @@ impl Peer {
         Error::protocol("the subscription ended")
     }
 
+    /// Polls once, and measures the round trip.
+    async fn ask(&self, queries: &mut Queries) -> Result<Vec<PeerReport>, Error> {
+        let sent_at = Instant::now();
+        let late = |_| Error::timed_out("the answer");
+        let reports = self.with_timeout(REPLY_TIMEOUT_MS, queries.reports(), late).await?;
+        self.measure(sent_at);
+        Ok(reports)
+    }
+
     /// Polls at the interval, and when the task is woken.
     async fn poll(&self, mut queries: Queries, interval: Duration) -> Error {
         loop {
             // This poll serves all earlier wake-ups.
             self.wake.notified().now_or_never();
-            let sent_at = Instant::now();
-            let late = |_| Error::timed_out("the answer");
-            let reports = match self.with_timeout(REPLY_TIMEOUT_MS, queries.reports(), late).await {
+            let reports = match self.ask(&mut queries).await {
                 Ok(reports) => reports,
                 Err(error) => return error,
             };
 
-            self.measure(sent_at);
             self.report(PeerReport::RoundTrip(self.round_trip()));
             for report in reports {
                 self.report(report);

@@ -18,7 +18,7 @@ use std::collections::{HashMap, HashSet};
 /// The lists of replicas and Sentinels are long and seldom change, so only every tenth poll reads them.
 const POLLS_PER_LISTING: usize = 10;
 /// Sentinels that can replace their master do so within this time after they regard it as down.
-const FAILOVER_MS: Millis = 10_000;
+pub const FAILOVER_MS: Millis = 10_000;
 /// The only query that a client cannot do without.
 const ADDRESS: &str = "get-master-addr-by-name";
 

@@ -4,6 +4,7 @@
 //! counts once.
 
 mod deployment;
+mod moved;
 mod replacement;
 #[cfg(test)]
 mod tests;

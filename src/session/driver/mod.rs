@@ -14,6 +14,7 @@ use crate::dispatcher::{Directive, Gate, Idle, Refusal};
 use crate::outbox::Notice;
 use crate::sentinel::{PeerReport, SentinelUpdate, Subscription};
 use crate::sync::Lock;
+use crate::time::Millis;
 use crate::trace::Trace;
 use connections::{Attempt, DialState, Replacing};
 use std::collections::HashMap;
@@ -60,6 +61,7 @@ fn prepare(config: Config) -> (Driver, UnboundedReceiver<Input>) {
         machine,
         sentinels: None,
         ignores_repeats: Arc::default(),
+        unserved_since: None,
         attempts: JoinSet::new(),
         dials: HashMap::new(),
         reports: Reports::default(),
@@ -80,6 +82,8 @@ struct Driver {
     sentinels: Option<Subscription>,
     /// While this is set, Sentinel replies that equal the previous one do not wake the session.
     ignores_repeats: Arc<AtomicBool>,
+    /// When the first search failed, if none has succeeded since.
+    unserved_since: Option<Millis>,
     attempts: JoinSet<Attempt>,
     dials: HashMap<Generation, DialState>,
     reports: Reports,
@@ -166,6 +170,7 @@ impl Driver {
             Action::Dial { generation, node, purpose } => self.dial(generation, node, purpose),
             Action::CancelDial(generation) => self.cancel(generation),
             Action::Attach { generation, reason, reply_timeout } => {
+                self.unserved_since = None;
                 self.check_and_attach(generation, reason, reply_timeout);
             }
             Action::Abandon(node) => {
@@ -190,7 +195,7 @@ impl Driver {
                 self.client.direct(Directive::Cause(cause));
             }
             Action::Outage(outage) => self.client.direct(Directive::Outage(outage)),
-            Action::Unserved => self.sentinels.iter().for_each(Subscription::unserved),
+            Action::Unserved => self.on_search_failed(),
             Action::Notify(Notice::Failover(report)) => {
                 self.reports.failover = Some(report);
                 self.report();
@@ -199,6 +204,14 @@ impl Driver {
             Action::Notify(notice) => self.client.outbox.notify(notice),
             Action::End => self.end(),
         }
+    }
+
+    /// Lets the group look for other Sentinels, because the known ones have led to no node.
+    fn on_search_failed(&mut self) {
+        let Some(sentinels) = &self.sentinels else { return };
+        let now = self.client.now();
+        sentinels.unserved();
+        sentinels.recheck_addresses(now.saturating_sub(*self.unserved_since.get_or_insert(now)));
     }
 
     /// Emits pending reports, but not before the next connection is attached, because it may have to replay writes.
