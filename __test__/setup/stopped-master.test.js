@@ -41,15 +41,21 @@ it('servers.sh waits for a stopped master, unless it is gone for good', { skip: 
 });
 
 describe('a server is stopped for maintenance, and the master dies', { concurrency: 2 }, () => {
-  /** The master and one replica have the key `last`, and the stopped server lacks it. */
-  async function setUp(t, server = 'redis-7.0', option = '') {
+  async function install(t, server = 'redis-7.0', option = '') {
     const site = await Site.start(t, server);
     await site.sh(blocksOf('operations.md', 'Set it up')[0].replace('--out', `${option} --out`));
     await site.sh(blocksOf('operations.md', 'Log in with')[0]);
-    await site.sh(`./servers.sh stop ${SECOND}; printf 'set last write\\nwait 1 0\\n' | cli -h ${MASTER}`);
     return site;
   }
 
+  /** The master and one replica have the key `last`, and the stopped server lacks it. */
+  async function setUp(t, server, option) {
+    const site = await install(t, server, option);
+    await site.sh(`./servers.sh stop ${SECOND}; ${WRITE}`);
+    return site;
+  }
+
+  const WRITE = `printf 'set last write\\nwait 1 0\\n' | cli -h ${MASTER}`;
   const KILL = `ssh ${MASTER} 'kill -9 $(cat /run/redis-node.pid /run/redis-watch.pid)'`;
   const UNPLUG = `ssh ${MASTER} ip link set eth0 down; rm $SITE/${MASTER}.pid`;
 
@@ -81,6 +87,22 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
     await assertKept(site);
   });
 
+  it('also if the stopped server has no snapshot', { skip: noSite }, async (t) => {
+    const site = await setUp(t);
+    await site.sh(`ssh ${SECOND} rm /var/lib/redis-node/dump.rdb; ${KILL}; ./servers.sh install ${SECOND}`);
+    await assertKept(site);
+  });
+
+  it('also if the stopped server has a higher offset from before a restore', { skip: noSite }, async (t) => {
+    const site = await install(t);
+    await site.sh(`./servers.sh backup-data ~/data.rdb
+      head -c 1000000 /dev/zero | cli -h ${MASTER} -x set large`);
+    await site.until(`cli -h ${SECOND} exists large`, /^1$/);
+    await site.sh(`./servers.sh stop ${SECOND}; ./servers.sh restore-data ~/data.rdb
+      ./servers.sh stop-sentinel ${SECOND}; ${WRITE}; ${KILL}; ${UNPLUG}; ./servers.sh install ${SECOND}`);
+    await assertKept(site);
+  });
+
   for (const [name, fault, server] of [
     ['has restarted since', `${KILL}; ssh ${LAST} systemctl restart redis-node`, 'redis-6.2'],
     [
@@ -104,6 +126,37 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
       await site.sh(fault);
       assert.match(await site.sh(`./servers.sh install ${SECOND}`, 1), REFUSAL);
       assert.match(await site.sh(`ssh ${SECOND} ss -Hltn; cli -h ${LAST} role`), /^slave /);
+    });
+  }
+
+  for (const [name, meanwhile, server] of [
+    ['', ''],
+    [
+      ', under a new replication id',
+      `ssh ${MASTER} 'kill $(cat /run/redis-node.pid)
+        while kill -0 $(cat /run/redis-node.pid); do sleep 0.1; done; systemctl enable --now redis-node'`,
+      'valkey-9.1'
+    ]
+  ]) {
+    it(`nor a replica that lacks writes of the stopped server${name}`, { skip: noSite }, async (t) => {
+      const site = await install(t, server);
+      await site.sh(`ssh ${LAST} ip route add blackhole ${MASTER}; ssh ${MASTER} ip route add blackhole ${LAST}
+        ./servers.sh stop-sentinel ${SECOND}
+        ${meanwhile}
+        cli -h ${MASTER} set last write`);
+      await site.until(`cli -h ${SECOND} get last`, /^write$/);
+      await site.sh(`./servers.sh stop ${SECOND}; ${KILL}; ${UNPLUG}`);
+
+      const output = await site.sh(`./servers.sh install ${SECOND}`, 1);
+      assert.match(
+        output,
+        /10\.0\.0\.13:6379 is not promoted, because a stopped node has saved later writes/
+      );
+      assert.match(await site.sh(`ssh ${SECOND} ss -Hltn; cli -h ${LAST} role`), /^slave /);
+
+      await site.sh(`${/\.\/servers\.sh install --without-master .*/.exec(output)[0]} || true`);
+      await site.until(`cli -h ${LAST} role`, /^slave 10\.0\.0\.12 6379 connected/);
+      assert.equal(await site.sh(`cli -h ${LAST} get last`), 'write');
     });
   }
 

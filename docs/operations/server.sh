@@ -442,10 +442,11 @@ known_master() {
   sentinel_setting 'monitor mymaster' | awk -v by=$shift_by '{ print $1, $2 + by }'
 }
 
-# Prints the replication offset of the node's snapshot. Only its header is checked, because the file may be large.
-saved_offset() {
+# Prints OFFSET REPLICATION_ID TIME of the node's snapshot, or nothing. Only its header is checked, because the file may be large.
+describe_snapshot() {
   tool sh -c "f=\$(mktemp) && head -c 4096 $DATA/dump.rdb >\$f && ${PACKAGE%-server}-check-rdb \$f; rm \$f" </dev/null 2>/dev/null |
-    sed -n "s/.* repl-offset = '\([0-9]*\)'.*/\1/p"
+    tr -d "'" | awk '/ AUX FIELD / { field[$(NF - 2)] = $NF }
+      END { if ("repl-offset" in field) print field["repl-offset"], field["repl-id"], field["ctime"] }'
 }
 
 # Prints facts for servers.sh, one on each line.
@@ -456,7 +457,7 @@ print_status() {
   echo "master ${epoch:-0} $(known_master)"
   if control is-running sentinel; then echo "sentinel $(sentinel_address)"; fi
   if ! control is-running redis; then
-    echo "node-stopped $(saved_offset)"
+    echo "node-stopped $(describe_snapshot)"
     [ "$(setting redis/redis.conf appendonly)" != yes ] || echo append-only
   # The Sentinels discover a node only after it has loaded its data, and do not list one that is not announced.
   elif [ "$(setting redis/redis.conf replica-announced)" != no ] && ! query_node PING | grep -q ^LOADING; then
@@ -470,15 +471,33 @@ master_replies() { # HOST PORT
   query_master "$1" "$2" PING | grep -q .
 }
 
-# Prints for how many seconds the link to that master has been down. Prints nothing if the node is behind that offset,
-# or has not replicated since its start: Redis then reports -1, or in 6.2 more than its uptime.
-link_down_seconds() { # HOST PORT MIN_OFFSET
-  query_node INFO | awk -v master="$1 $2" -v offset="$3" '
+# Prints for how many seconds the link to that master has been down. Prints nothing if the node has not replicated
+# since its start: Redis then reports -1, or in 6.2 more than its uptime.
+link_down_seconds() { # HOST PORT
+  query_node INFO | awk -v master="$1 $2" '
     { at = index($0, ":"); info[substr($0, 1, at - 1)] = substr($0, at + 1) }
     END {
       seconds = info["master_link_down_since_seconds"] + 0
-      if (info["master_host"] " " info["master_port"] != master || info["slave_repl_offset"] + 0 < offset + 0) exit
+      if (info["master_host"] " " info["master_port"] != master) exit
       if (seconds >= 0 && seconds <= info["uptime_in_seconds"] + 1) print seconds
+    }'
+}
+
+# Succeeds if one of these snapshots has a higher offset than the node. A snapshot with another replication id does not count
+# if the master has abandoned that history, as in a failover or a restore. It has if that id is the node's previous one,
+# or if the node has replicated after the snapshot was saved.
+is_behind() { # SNAPSHOTS, a list of OFFSET[:REPLICATION_ID:TIME]
+  query_node INFO replication | awk -F : -v list="$1" -v now="$(date +%s)" '
+    { info[$1] = $2 }
+    END {
+      silence = info[info["master_link_status"] == "up" ? "master_last_io_seconds_ago" : "master_link_down_since_seconds"]
+      for (n = split(list, snapshots, " "); n > 0; n--) {
+        split(snapshots[n], saved, ":")
+        has_other_id = saved[2] != "" && saved[2] != info["master_replid"]
+        if (has_other_id && (saved[2] == info["master_replid2"] || saved[3] + silence < now + 0)) continue
+        if (saved[1] + 0 > info["slave_repl_offset"] + 0) exit 0
+      }
+      exit 1
     }'
 }
 
@@ -506,7 +525,7 @@ has_best_priority() {
 
 # Has this server's Sentinel replace a lost master, if this node has replicated from it until then. This cannot be left to
 # an election: a Sentinel that starts late regards this node as outdated, and promotes one that has just started.
-take_over() { # HOST PORT MIN_OFFSET
+take_over() { # HOST PORT SNAPSHOTS
   cd $FOLDER
   load_settings
   deadline=$(($(date +%s) + TAKE_OVER_SECONDS))
@@ -514,8 +533,9 @@ take_over() { # HOST PORT MIN_OFFSET
   while [ "$(known_master)" = "$1 $2" ]; do
     [ "$(date +%s)" -lt $deadline ] || return 1
     if ! $is_requested; then
-      seconds=$(link_down_seconds "$@")
+      seconds=$(link_down_seconds "$1" "$2")
       [ -n "$seconds" ] || return 1
+      ! is_behind "$3" || fail "$(node_address) is not promoted, because a stopped node has saved later writes."
       control is-running sentinel || start_sentinel
       case $(judge_link "$seconds") in
       outdated) return 1 ;;
@@ -633,7 +653,7 @@ check-replies)
   check_replies "$@"
   ;;
 master-replies) master_replies "$2" "$3" ;;
-take-over) take_over "$2" "$3" "${4:-0}" ;;
+take-over) take_over "$2" "$3" "${4:-}" ;;
 install) install_server ;;
 stop)
   hand_over_container

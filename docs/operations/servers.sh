@@ -109,13 +109,14 @@ perform() { # ACTION HOST
 # Prints SERVER HOST PORT: the master with the highest epoch in the Sentinels' files, after a server that has this entry.
 last_master() { awk '$2 == "master" { print $3, $1, $4, $5 }' "$temporary/status" | sort -n | tail -n 1 | cut -d ' ' -f 2-; }
 
-# Lets a replica that has kept running replace the last master, unless that has saved later writes.
+# Lets a replica that has kept running replace the last master, unless a stopped node has saved later writes.
 replace_master() { # HOST PORT
   # An append-only file has no offset to compare.
   $without_master || ! contains "$(servers_with append-only)" "$1" || return 1
-  offset=$(awk -v host="$1" '$1 == host && $2 == "node-stopped" { print $3; exit }' "$temporary/status")
+  # The master's own snapshot is never from an abandoned history, so only its offset is passed.
+  snapshots=$(awk -v master="$1" '$2 == "node-stopped" && NF > 2 { printf " %s", ($1 == master ? $3 : $3 ":" $4 ":" $5) }' "$temporary/status")
   for replica in $(servers_with node); do
-    upload_server "$replica" "take-over $1 $2 $offset" || true
+    upload_server "$replica" "take-over $1 $2 '$snapshots'" || true
     read_status "$replica" || continue
     [ "$(last_master | cut -d ' ' -f 2-)" = "$1 $2" ] || return 0
   done
