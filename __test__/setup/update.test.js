@@ -70,6 +70,7 @@ describe('setup --update and the restart delay', () => {
     edit(/42.*compose/, (text) => text.replace('--dir /data', '$& --loglevel verbose # sleep 10'));
     edit(/42.*compose/, (text) => text.replace('/etc/redis/sentinel.conf', 'sleep 5; $&'));
     edit(/42.*compose/, (text) => text.replace(/^volumes:/m, '  backup:\n    command: sleep 3600\n\n$&'));
+    edit(/42.*compose/, (text) => text.replace(/^ {4}tmpfs/m, '    healthcheck:\n      test: sleep 1\n$&'));
     const edited = read('127.0.0.42/compose.yaml');
 
     const { code, stdout, text } = await setup('--update');
@@ -86,6 +87,15 @@ it("setup --update keeps the operator's own configuration files", async () => {
   fs.writeFileSync(path.join(cwd, HOSTS[0], 'override.conf'), dropIn);
 
   assert.deepEqual([(await setup('--update')).code, read(`${HOSTS[0]}/override.conf`)], [0, dropIn]);
+});
+
+it('setup --update reads and changes the last of repeated directives', async () => {
+  const { edit, read, setup } = folderOf(COMMITS.at(-1));
+  edit(/41.*redis\.conf/, (text) => `${text}TLS-PORT 2\nrepl-diskless-sync-delay 0\n`);
+
+  assert.equal((await setup('--update')).code, 0);
+  assert.match(read(`${HOSTS[0]}/server.env`), /^TLS_PORT=2$/m);
+  assert.match(read(`${HOSTS[0]}/redis/redis.conf`), /\nrepl-diskless-sync-delay 1\n$/);
 });
 
 describe('setup --update and the passwords', () => {

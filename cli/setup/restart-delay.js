@@ -4,6 +4,7 @@
 
 const fs = require('node:fs');
 const { readFile, writeFiles } = require('../shared/deployment-folder');
+const { startOfService } = require('./compose-file');
 const { template } = require('./template');
 
 const DELAYED_START = /^ {4}entrypoint: .*\n {4}command: .*\n/m;
@@ -21,15 +22,24 @@ const definitionOf = (text) =>
     .join('\n');
 
 /**
+ * A sleep counts only if it comes before the server, and is not in the background. server.sh has the same rule.
+ * @param {string} text of a compose.yaml
+ */
+function hasRestartDelay(text) {
+  const beforeServer = startOfService(text, 'redis').replace(/(.*)(?:redis|valkey)-server.*/, '$1');
+  const inForeground = beforeServer
+    .replace(/&&|>&|&>|&[ ;]*wait/g, ' ')
+    .replace(/(?:\([^()]*\)|[^;]*) *&/g, '');
+  return /sleep +[1-9]/.test(inForeground);
+}
+
+/**
  * @param {string} file
  * @returns {{file: string, missingLines?: string} | undefined} undefined if the file has a delay already
  */
 function addToFile(file) {
   const text = readFile(file);
-  const withoutOtherServices = definitionOf(text).replace(/^services:(?:\n .*)*/m, (services) =>
-    services.replace(/^ {2}(?!redis:)\S.*(?:\n {3}.*)*/gm, '')
-  );
-  if (/\bsleep \d/.test(withoutOtherServices)) return undefined;
+  if (hasRestartDelay(text)) return undefined;
 
   const [program] = /valkey-server/.exec(definitionOf(text)) ?? ['redis-server'];
   const current = template('compose.yaml').replaceAll('redis-server', program);
@@ -52,4 +62,4 @@ const addRestartDelay = (servers) =>
     .filter((file) => fs.existsSync(file))
     .flatMap((file) => addToFile(file) ?? []);
 
-module.exports = { addRestartDelay };
+module.exports = { addRestartDelay, hasRestartDelay };

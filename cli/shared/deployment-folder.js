@@ -46,7 +46,8 @@ const ROTATION_FILE = 'passwords.json';
 const USES_PASSWORD = /^(?:masterauth|sentinel \w+-pass) /;
 
 /**
- * Sets lines of a configuration file. A line that is commented out is reused, and a missing one is appended.
+ * Sets lines of a configuration file. Of repeated lines, the last is set, because it overrides the others. A line that
+ * is commented out is reused, and a missing one is appended.
  * @param {string} text
  * @param {Record<string, string | number | undefined>} values by the beginning of their line
  * @param {string} [separator] between name and value
@@ -56,7 +57,7 @@ function setLines(text, values, separator = ' ') {
   for (const [name, value] of Object.entries(values)) {
     if (value === undefined) continue;
     const start = name + separator;
-    let at = lines.findIndex((line) => line.startsWith(start));
+    let at = lines.findLastIndex((line) => line.startsWith(start));
     if (at < 0) at = lines.findIndex((line) => line.startsWith(`# ${start}`));
     lines[at < 0 ? lines.length : at] = start + value;
   }
@@ -66,10 +67,10 @@ function setLines(text, values, separator = ' ') {
 /**
  * @param {string} text
  * @param {string} start the beginning of a line, including the separator
- * @returns {string | undefined} the rest of that line
+ * @returns {string | undefined} the rest of the last such line
  */
 function lineValue(text, start) {
-  const line = text.split('\n').find((candidate) => candidate.startsWith(start));
+  const line = text.split('\n').findLast((candidate) => candidate.startsWith(start));
   return line?.slice(start.length).trim();
 }
 
@@ -117,12 +118,12 @@ const confPath = (folder, kind) => `${folder}/${kind}/${kind}.conf`;
 /**
  * @param {string} file
  * @param {string} name
- * @returns {string}
+ * @returns {string} the value, without its quotation marks
  */
 function requiredSetting(file, name) {
   const value = lineValue(readFile(file), `${name} `);
   if (value === undefined) throw new CommandLineError(`${file} has no line "${name}".`);
-  return value;
+  return wordsOf(value).join(' ');
 }
 
 /** The deployment that the current folder describes. */
@@ -175,8 +176,10 @@ class DeploymentFolder {
     ].flatMap(wordsOf);
 
     const users = linesOf(confPath(folder, kind)).filter((line) => line.startsWith('user '));
+    // Where the server accepts a repeated user, the last line replaces the others.
+    const rulesByUser = new Map(users.map(wordsOf).map(([, user, ...rules]) => [user, rules]));
     return Object.fromEntries(
-      users.map(wordsOf).flatMap(([, user, ...rules]) => {
+      [...rulesByUser].flatMap(([user, rules]) => {
         const password = acceptedPassword(rules, candidates);
         return password === undefined ? [] : [[user, password]];
       })
@@ -229,7 +232,7 @@ class DeploymentFolder {
     const announcedPort = isTlsOnly ? port + this.tlsOffset : port;
     const isMaster = master.host === host && master.port === announcedPort;
     const withMaster = isMaster
-      ? text.replace(/^replicaof .*\n/m, '')
+      ? text.replace(/^replicaof .*\n?/gm, '')
       : setLines(text, { replicaof: `${master.host} ${master.port}` });
     if (!this.old) return withMaster;
 
@@ -248,7 +251,10 @@ class DeploymentFolder {
    * @param {State} state
    */
   #sentinelConf(text, { sentinelPort }, { master, isTlsOnly }) {
-    const withMaster = text.replace(/^(sentinel monitor \S+) \S+ \d+/m, `$1 ${master.host} ${master.port}`);
+    // The Sentinels may monitor other masters too.
+    const name = lineValue(text, `sentinel monitor ${MASTER_NAME} `) ? MASTER_NAME : '\\S+';
+    const monitor = new RegExp(`^(sentinel monitor ${name}) \\S+ \\d+`, 'm');
+    const withMaster = text.replace(monitor, `$1 ${master.host} ${master.port}`);
     if (!this.old) return withMaster;
     return setLines(withMaster, {
       port: isTlsOnly ? 0 : sentinelPort,

@@ -7,11 +7,35 @@ const { createHash } = require('node:crypto');
 /** A quotation may begin inside a word, as in >"password". */
 const WORD = /[^\s"']*(?:"(?:\\.|[^"\\])*"|'(?:\\'|[^'])*')(?!\S)|\S+/g;
 
+/** @type {Record<string, string>} */
+const CONTROL_CHARACTERS = { a: '\x07', b: '\b', n: '\n', r: '\r', t: '\t' };
+
+/** The other names of the directives that are read or changed. Both Redis and Valkey accept those that `setup` writes. */
+const ALIASES = new Map([
+  ['primaryauth', 'masterauth'],
+  ['primaryuser', 'masteruser'],
+  ['slaveof', 'replicaof'],
+  ['slave-announce-ip', 'replica-announce-ip'],
+  ['slave-announce-port', 'replica-announce-port'],
+  ['slave-priority', 'replica-priority']
+]);
+
+/** The directives whose first argument is a keyword that is read, and that the server accepts in any case. */
+const WITH_KEYWORD = ['sentinel', 'tls-replication', 'appendonly', 'replica-announced'];
+
+/** @param {string} text between double quotation marks, where \xNN stands for a byte of UTF-8 */
+const unescaped = (text) =>
+  text.replace(/(?:\\x[\da-fA-F]{2})+|\\(.)/g, (bytes, character) =>
+    character === undefined
+      ? Buffer.from(bytes.replaceAll('\\x', ''), 'hex').toString()
+      : (CONTROL_CHARACTERS[character] ?? character)
+  );
+
 /** @param {string} word */
 function unquoted(word) {
   const [, start, mark, quotation] = /^([^"']*)(["'])(.*)\2$/.exec(word) ?? [];
   if (!mark) return word;
-  return start + quotation.replace(mark === "'" ? /\\(')/g : /\\(["\\])/g, '$1');
+  return start + (mark === "'" ? quotation.replaceAll("\\'", "'") : unescaped(quotation));
 }
 
 /**
@@ -21,15 +45,17 @@ function unquoted(word) {
 const wordsOf = (line) => (line.match(WORD) ?? []).map(unquoted);
 
 /**
- * Spells each directive as `setup` does, which is also what the scripts on the servers expect: in lower case, with
- * single spaces, and with quotation marks only where they are needed.
+ * Spells each directive as `setup` does, which is also what the scripts on the servers expect: in lower case, without
+ * an alias, with single spaces, and with quotation marks only where they are needed.
  * @param {string} text
  */
 const normalizeConf = (text) =>
-  text.replace(/^[ \t]*[a-z].*/gim, (line) => {
-    const [name, ...values] = line.match(WORD) ?? [''];
-    const plain = values.map((word) => word.replace(/^([^"']*)(["'])([^\s"'\\]+)\2$/, '$1$3'));
-    return [name.toLowerCase(), ...plain].join(' ');
+  text.replace(/^[ \t]*["']?[a-z].*/gim, (line) => {
+    const words = line.match(WORD) ?? [''];
+    const [first, ...values] = words.map((word) => word.replace(/^([^"']*)(["'])([^\s"'\\]+)\2$/, '$1$3'));
+    const name = first.toLowerCase();
+    if (WITH_KEYWORD.includes(name) && values.length > 0) values[0] = values[0].toLowerCase();
+    return [ALIASES.get(name) ?? name, ...values].join(' ');
   });
 
 /**

@@ -322,11 +322,32 @@ update_sync_delay() {
   take_lines redis $name
 }
 
-# The sleep of another service does not count.
+# Prints the entrypoint and the command of the service redis, which may come from a YAML anchor, with ";" between lines.
+start_of_node() {
+  tr -d '\r' <compose.yaml | awk '
+    function anchored(path, suffix,  name) {
+      for (name in anchors) if (text[path] ~ "[*]" name "[^A-Za-z0-9_-]" && text[anchors[name] suffix]) return anchors[name] suffix
+    }
+    function value(key,  path) {
+      path = text["/services/redis/" key] ? "/services/redis/" key : anchored("/services/redis/<<", "/" key)
+      return text[anchored(path, "")] text[path]
+    }
+    { sub(/(^|[ \t])#.*/, "") }
+    $1 ~ /:$/ {
+      indent = match($0, /[^ ]/)
+      while (depth && indents[depth] >= indent) depth--
+      paths[depth + 1] = paths[depth + 0] "/" substr($1, 1, length($1) - 1)
+      indents[++depth] = indent
+      if ($2 ~ /^&/) anchors[substr($2, 2)] = paths[depth]
+    }
+    { for (n = 1; n <= depth; n++) text[paths[n]] = text[paths[n]] $0 ";" }
+    END { print value("entrypoint") value("command") }'
+}
+
+# A sleep counts only if it comes before the server, and is not in the background. redis-native setup has the same rule.
 has_restart_delay() {
-  awk '/^[a-z]/ { section = $1; is_other = 0 }
-    section == "services:" && /^  [a-z]/ { is_other = $1 != "redis:" }
-    !is_other' compose.yaml | grep -q '^[^#]*sleep [0-9]'
+  start_of_node | sed -E 's/(.*)(redis|valkey)-server.*/\1/; s/&&|>&|&>|&[ ;]*wait/ /g; s/(\([^()]*\)|[^;]*) *&//g' |
+    grep -q 'sleep  *[1-9]'
 }
 
 # Replaces the command that earlier builds gave the data node, if it is unedited, with that of the folder.
@@ -380,18 +401,20 @@ repair() { # MASTER_HOST MASTER_PORT MASTER_USES_TLS
     take_lines redis 'user (default|app|replication|sentinel|operator)'
     take_lines sentinel 'user (default|app|peer|operator)|sentinel (auth|sentinel)-pass'
   fi
-  take_lines redis 'port|tls-replication|replica-announce-(ip|port)|masterauth'
+  take_lines redis 'port|tls-replication|replica-announce-(ip|port)|(master|primary)auth'
   take_lines sentinel 'port|tls-replication|sentinel (announce-(ip|port)|known-[a-z]+)'
   follow_master . "$1" "$2"
   start_both
 }
 
+# Valkey renames masterauth when it rewrites the file.
+replication_password() { setting "$1/redis/redis.conf" '\(master\|primary\)auth'; } # FOLDER
+
 verify_or_repair() {
   result=0
   master=$(verify) || result=$?
   [ -n "$master" ] || exit $result
-  [ $result = $MISCONFIGURED ] || [ "$(setting redis/redis.conf masterauth)" != "$(setting "$SOURCE/redis/redis.conf" masterauth)" ] ||
-    exit $result
+  [ $result = $MISCONFIGURED ] || [ "$(replication_password .)" != "$(replication_password "$SOURCE")" ] || exit $result
   # shellcheck disable=SC2086 # three words
   repair $master
   verify >/dev/null && exit
