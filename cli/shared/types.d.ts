@@ -287,6 +287,8 @@ export interface AppLibrary extends ReadingDifferences {
   state: 'original' | 'original-after-restart' | 'not-loaded' | 'unknown';
   /** The app reads its variables differently from this package, and has no connection. */
   cannotConnect?: boolean;
+  /** The app is connected, but this package cannot connect with its variables. The listed ones may be the cause. */
+  swapProblem?: { reason: string; variables: string[] };
 }
 
 /** Where realtimedb-helpers reads an app's variables differently from this package. */

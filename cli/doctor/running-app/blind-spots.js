@@ -12,6 +12,7 @@ const { childrenAmong, ifReadable, processIds, sharesNamespace } = require('../.
 const { locate } = require('./file-system');
 const { hasAddon } = require('./find-app');
 const { connectionVariables } = require('./settings');
+const { trySwap } = require('./swap-trial');
 
 /** @typedef {import('../../shared/types').Address} Address */
 /** @typedef {import('../../shared/types').BlindSpot} BlindSpot */
@@ -154,7 +155,10 @@ async function compareWithApp(app, facts, options) {
 
   // After a failover, another library may stay connected to the old master, where its writes fail.
   const isConnected = nodesInUse.some(({ expected }) => runsThisPackage || expected !== 'replica');
-  if (isConnected) return { ...known, blindSpots: [] };
+  if (isConnected) {
+    const swapProblem = await trySwap(app, facts);
+    return { ...known, library: library && { ...library, swapProblem }, blindSpots: [] };
+  }
 
   const blindSpots = findHiddenSettings(app, facts, options, { peers, inUse });
   if (blindSpots.length > 0) return { ...known, blindSpots };

@@ -20,6 +20,7 @@ const { isRedisVariable, settingsOf } = require('./settings');
  * @property {string} pid
  * @property {import('./settings').Settings} settings
  * @property {Record<string, string>} variables those that doctor takes over, with paths that it can read
+ * @property {Record<string, string>} variablesAfterSwap the same, with those that realtimedb-helpers ignores
  * @property {string[]} nodeFlags the options of Node.js that affect a connection
  * @property {import('../../shared/types').AppLibrary} [library] if the app does not run this package
  */
@@ -68,6 +69,7 @@ function inspectApp(givenPid) {
     pid,
     settings,
     variables: state === 'original' ? original.variables : variables,
+    variablesAfterSwap: variables,
     nodeFlags: connectionFlagsIn(settings.nodeArgs),
     library: state && { state, ...original.differences }
   };
