@@ -131,11 +131,35 @@ describe('doctor --pid for an app with realtimedb-helpers', { skip }, () => {
     });
   }
 
+  /** Asserts that the app works, and that doctor advises this change before the swap. */
+  async function assertWarns(app, change) {
+    const { works, exitCode, finding } = await doctor(app);
+    assert.deepEqual([app.works, works, finding.level, finding.advisory], [true, true, 'warning', undefined]);
+    assert.notEqual(exitCode, 0);
+    assert.match(finding.text, /After the swap, the app could not connect: \w/);
+    assert.match(finding.advice, change);
+  }
+
+  it('warns before the swap if TLS is enabled, and the Sentinels use plain text', async (t) => {
+    const { env } = await sentinelsFor(t, { replicas: 1 });
+    const app = await startApp(t, ORIGINAL, { ...env, ENABLE_JAMBONES_REDIS_TLS: '1' });
+
+    await assertWarns(app, /^Do not swap the app yet\. First unset ENABLE_JAMBONES_REDIS_TLS/);
+  });
+
+  it('advises the swap if the variables that it ignores do no harm', async (t) => {
+    const app = await startApp(t, ORIGINAL, { ...withPassword, JAMBONES_REDIS_TLS_SERVERNAME: 'redis.test' });
+    const { finding } = await doctor(app);
+
+    assert.equal(finding.advisory, true);
+    assert.match(finding.advice, /^Swap the app/);
+  });
+
   it('reports that it works with variables that only this package rejects', async (t) => {
     const ignored = { JAMBONES_REDIS_PASSWORD_FILE: passwordFile, JAMBONES_REDIS_WAIT_REPLICAS: 'many' };
     const app = await startApp(t, ORIGINAL, { ...withPassword, ...ignored });
 
-    assert.deepEqual([app.works, (await doctor(app)).works], [true, true]);
+    await assertWarns(app, /First correct or unset .*JAMBONES_REDIS_WAIT_REPLICAS/);
   });
 
   it('reports that it works with ENABLE_JAMBONES_REDIS_TLS=0 if the server has TLS', LONG, async (t) => {
@@ -144,7 +168,7 @@ describe('doctor --pid for an app with realtimedb-helpers', { skip }, () => {
     const env = { JAMBONES_REDIS_HOST: host, JAMBONES_REDIS_PORT: port, JAMBONES_REDIS_TLS_CA_FILE: ca };
     const app = await startApp(t, ORIGINAL, { ...env, ENABLE_JAMBONES_REDIS_TLS: '0' });
 
-    assert.deepEqual([app.works, (await doctor(app)).works], [true, true]);
+    await assertWarns(app, /First set ENABLE_JAMBONES_REDIS_TLS=1/);
   });
 
   it('examines only the Sentinels that it can use, without TLS', LONG, async (t) => {
