@@ -26,6 +26,18 @@ const giveUpAfter = (checks) =>
   `sed -i 's/^TIMEOUT_SECONDS=.*/TIMEOUT_SECONDS=${checks}; ${CLOCK}/' 10.0.0.12/verify.sh`;
 
 describe('servers.sh install', { concurrency: true }, () => {
+  it("shows apt's output only if apt fails", { skip: noSite }, async (t) => {
+    const site = await Site.start(t, 'redis-7.0');
+    await site.sh(block('Set it up').replace(/^\.\/servers\.sh install$/m, ''));
+    await site.sh(`for host in 10.*; do ssh $host rm /run/installed; done
+      ssh 10.0.0.12 touch /run/apt-update-fails; ssh 10.0.0.13 touch /run/apt-install-fails`);
+
+    const [, works, ...fail] = (await site.sh('./servers.sh install', 1)).split(/\S+: install /);
+    assert.match(works, /^Installing redis-server (?!.*Reading).* is the master/);
+    assert.match(fail[0], /^Reading package lists\.{3} E: apt cannot update .* nothing was started/);
+    assert.match(fail[1], /Reading package lists\.{3} E: apt cannot install .* nothing was started/);
+  });
+
   it('repairs a server whose disk has an old address or old passwords', { skip: noSite }, async (t) => {
     const site = await setUp(t);
     const saveDisk = (host) => `ssh ${host} tar -C / -cf - etc/jambonz-redis var/lib/redis-node > ~/disk.tar`;

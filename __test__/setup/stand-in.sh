@@ -42,6 +42,11 @@ stop_unit() {
 }
 
 name=${*: -1}
+if [ "$(basename "$0")" = apt-get ]; then
+  echo 'Reading package lists...'
+  [ ! -e "/run/apt-$1-fails" ] || { echo "E: apt cannot $1" >&2 && exit 100; }
+fi
+
 case "$(basename "$0") $*" in
 ssh*)
   [ "$1" != -n ] || shift

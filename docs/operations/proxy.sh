@@ -16,6 +16,10 @@ fail() {
   exit 1
 }
 
+# Shows the output of a command only if it fails.
+quietly() { output=$("$@" 2>&1) || fail "$output
+$* failed."; }
+
 check_version() { # VERSION
   printf '%s\n' $MIN_VERSION "$1" | sort -VC ||
     fail "Nothing was changed. This host offers HAProxy ${1:-in no version}, and the proxy needs $MIN_VERSION or newer. Install it from https://haproxy.debian.net, and run this again."
@@ -27,13 +31,14 @@ provide_program() {
     return
   fi
   command -v apt-get >/dev/null || fail "Nothing was changed. Install HAProxy $MIN_VERSION or newer (dnf install haproxy), and run this again."
-  apt-get update
+  quietly apt-get update
   check_version "$(LC_ALL=C apt-cache policy haproxy | sed -n 's/.*Candidate: \([0-9]*\.[0-9]*\).*/\1/p')"
   install -d -m 700 $FOLDER
   touch $FOLDER/package-pending
+  echo "Installing haproxy."
   export DEBIAN_FRONTEND=noninteractive
-  dpkg --configure --pending
-  apt-get install --yes --no-install-recommends haproxy
+  quietly dpkg --configure --pending
+  quietly apt-get install --yes --no-install-recommends haproxy
   systemctl disable --quiet --now haproxy
   rm $FOLDER/package-pending
 }

@@ -158,6 +158,10 @@ wait_for_data() {
 
 # --- install -----------------------------------------------------------------------------------------------
 
+# Shows the output of a command only if it fails.
+quietly() { output=$("$@" 2>&1) || fail "$output
+$* failed."; }
+
 needs_package() { [ ! -x "$PROGRAM" ] || [ -f $FOLDER/package-pending ]; }
 
 available_version() {
@@ -217,7 +221,7 @@ check() {
       refuse "SELinux is enforcing, and its policy for Redis does not allow these ports and folders. Use redis-native setup --compose."
     if needs_package; then
       command -v apt-get >/dev/null || refuse "Install $PROGRAM without starting its service (dnf install $ACCOUNT)."
-      apt-get update -qq
+      quietly apt-get update
     fi
   fi
   version=$(available_version)
@@ -237,10 +241,10 @@ install_package() {
   touch $FOLDER/package-pending
   # The package would start a server of its own, now and after each upgrade.
   systemctl mask --quiet "$PACKAGE"
-  echo "Installing $PACKAGE with its own unit masked. Ignore the messages about that unit."
+  echo "Installing $PACKAGE with its own unit masked."
   export DEBIAN_FRONTEND=noninteractive
-  dpkg --configure --pending
-  apt-get install --yes "$PACKAGE"
+  quietly dpkg --configure --pending
+  quietly apt-get install --yes "$PACKAGE"
   rm $FOLDER/package-pending
 }
 
