@@ -187,14 +187,14 @@ describe('redis-native swap --vendor', () => {
   });
 
   it('reports the Node.js version and distribution of each image, and why the app would not start', async () => {
-    const [OLD, MUSL] = ['needs Node.js 20', 'Use a tarball for linux-x64-musl'];
+    const [OLD, MUSL] = ['needs Node.js 20', 'npm run pack:vendor -- --alpine.'];
     const images = [
       [DOCKERFILE.join('\n'), '24 on Alpine', MUSL],
       ['FROM node:18.14.1-alpine3.16 as Base\r\nFROM base\r\n', '18.14.1 on Alpine', OLD, MUSL],
       ['from node:hydrogen-slim@sha256:24', '18 on Debian', OLD],
       [`ARG V="16"\nFROM localhost:5000/node:$V-\${OS:-bookworm}`, '16 on Debian', OLD],
       ['FROM node:16-alpine AS build\n# FROM node:12\nFROM distroless/nodejs22-debian12', '22 on Debian'],
-      ['FROM --platform=linux/arm64 \\\n node:20', '20 on Debian', 'Use a tarball for linux-arm64-gnu'],
+      ['FROM --platform=linux/arm64 \\\n node:20', '20 on Debian', '-- --platform linux-arm64-gnu.'],
       ['FROM node:lts', 'of an unknown version (needed: 20 or newer) on Debian'],
       ['FROM own/base:18', 'of an unknown version (needed: 20 or newer) on an unknown Linux']
     ];
@@ -248,7 +248,7 @@ describe('redis-native swap --vendor', () => {
       [path.join(dir, 'package.json'), /cannot be used: it is not an npm package/],
       [other, /other\.tgz contains other, not @jambonz\/redis-native/],
       [[other, tarball], /--vendor takes one tarball, but got \S+other\.tgz, /],
-      [plain, /contains no native addon.*`npm run pack:vendor`/]
+      [plain, /contains no native addon.*`npm run pack:vendor -- --alpine`/]
     ];
     for (const [file, message] of cases) {
       const { code, stderr } = await runCommand(['swap', dir, '--vendor', file, '--yes'].flat());

@@ -34,6 +34,9 @@ function systemIn(name) {
   return name.includes('ubuntu') ? { system: 'Ubuntu', libc: 'glibc' } : { system: 'an unknown Linux' };
 }
 
+/** @param {string} abi */
+const packOption = (abi) => (abi === 'linux-x64-musl' ? '--alpine' : `--platform ${abi}`);
+
 /**
  * @param {{image: string, platform: string}} base
  * @param {string[]} systems the platforms that the tarball supports; empty if the app has no tarball
@@ -58,7 +61,7 @@ function describe({ image, platform }, systems) {
   if (systems.length > 0 && !fitting.some((abi) => systems.includes(abi)))
     problems.push(
       `${fails} the image is ${system}, but the tarball supports only ${systems.join(', ')}. ` +
-        `Use a tarball for ${fitting.join(' or ')}, from a release or from npm run pack:vendor -- --platform ${fitting[0]}.`
+        `Use a tarball for ${fitting.join(' or ')}, from a release or from npm run pack:vendor -- ${packOption(fitting[0])}.`
     );
   return { summary, problems };
 }

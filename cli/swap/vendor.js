@@ -87,7 +87,7 @@ function systemsIn(file) {
   if (systems.length > 0) return systems;
   throw new CommandLineError(
     `${file} contains no native addon. ` +
-      `Use the tarball of a release, or run \`npm run pack:vendor\` in a checkout of ${OURS}.`
+      `Use the tarball of a release, or run \`npm run pack:vendor -- --alpine\` in a checkout of ${OURS}.`
   );
 }
 
