@@ -14,7 +14,11 @@ const WITHOUT_DELAY = [
   '7388108ee617f3bf143aea10b7d6c0941a03af4e',
   '65c416e52a8f7b42eb23863c89aedbbee6ce2496'
 ];
-const COMMITS = [...WITHOUT_DELAY, '1061be884ca8aaf708245cb3aec0da6e1c0c8fbe'];
+const COMMITS = [
+  ...WITHOUT_DELAY,
+  '1061be884ca8aaf708245cb3aec0da6e1c0c8fbe',
+  '3db34460f8cebfec34d0b1fe0e8f6c4dd12c1ffa'
+];
 
 /** @type {Map<string, string>} the folder of each commit that has been unpacked */
 const builds = new Map();

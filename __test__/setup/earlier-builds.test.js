@@ -1,19 +1,79 @@
 // test: alone-if-long download:servers
 'use strict';
 
-// Installs servers with the files that an earlier build wrote, and continues with this build.
+// Continues with this build where an earlier one wrote the folder, and installed the servers.
 
 const assert = require('node:assert/strict');
+const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
+const { serversOf } = require('../../cli/setup/addresses');
+const { filesOf } = require('../../cli/setup/files');
+const { writeFiles } = require('../../cli/shared/deployment-folder');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { LONG } = require('../support/long-tests');
+const { runCommand } = require('../support/run-command');
 const { COMMITS, WITHOUT_DELAY, writeFolder } = require('./earlier-builds');
 const { OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
 
 const APP = '. ./app.env';
 const block = (heading, index = 0) => blocksOf('operations.md', heading)[index];
 
-describe('a deployment of an earlier build', { concurrency: true }, () => {
+/**
+ * An update replaces the scripts, so only a server's settings, units and set of files matter. These builds have every
+ * variant: no server.env and no repl-diskless-sync-delay; that delay set to 0; and today's files.
+ */
+const INSTALLED = COMMITS.filter((commit) => /^(?:938bfc3|cb5b646|3db3446)/.test(commit));
+
+describe('the folder of an earlier build', LONG, () => {
+  const hosts = ['127.0.0.41', '127.0.0.42', '127.0.0.43'];
+
+  function folderOf(commit) {
+    const cwd = temporaryFolder('earlier-folder-');
+    writeFolder(commit, cwd, { hosts: hosts.map((host) => `${host}:1`) });
+    const server = path.join(cwd, hosts[0]);
+    const read = (name) => fs.readFileSync(path.join(server, name), 'utf8');
+    return { cwd, read, names: () => fs.readdirSync(server, { recursive: true }).sort() };
+  }
+
+  const withoutPasswords = (text) => text.replace(/[\da-f]{48}/g, '');
+
+  function traitsOf(commit) {
+    const { names, read } = folderOf(commit);
+    const settingsIn = (name) => withoutPasswords(read(name)).replace(/^(?:#.*)?\n/gm, '');
+    const kept = names().filter((name) => /\.(?:conf|env|service)$/.test(name));
+    return [names().join(), ...kept.map((name) => `${name}:\n${settingsIn(name)}`)];
+  }
+
+  it('has nothing that the installed builds lack', () => {
+    const covered = INSTALLED.flatMap(traitsOf);
+    for (const commit of COMMITS) {
+      const uncovered = traitsOf(commit).filter((trait) => !covered.includes(trait));
+      assert.deepEqual(uncovered, [], `${commit} must be installed too`);
+    }
+  });
+
   for (const commit of COMMITS) {
+    it(`gets the current files, and keeps its passwords: ${commit.slice(0, 7)}`, async () => {
+      const { cwd, names, read } = folderOf(commit);
+      const [, password] = /^user operator on >(\w+)/m.exec(read('redis/redis.conf'));
+      const current = temporaryFolder('current-folder-');
+      writeFiles(filesOf({ servers: serversOf(hosts.map((host) => `${host}:1`)) }), current);
+
+      assert.equal((await runCommand(['setup', '--update'], { cwd })).code, 0);
+      assert.deepEqual(names(), fs.readdirSync(path.join(current, hosts[0]), { recursive: true }).sort());
+      for (const name of [...names().filter((one) => /\.(?:env|service|sh)$/.test(one)), '../servers.sh']) {
+        const expected = fs.readFileSync(path.join(current, hosts[0], name), 'utf8');
+        assert.equal(withoutPasswords(read(name)), withoutPasswords(expected), name);
+      }
+      assert.ok(read('server.env').includes(`REDISCLI_AUTH=${password}\n`));
+      assert.match(read('redis/redis.conf'), /^repl-diskless-sync-delay 1$/m);
+    });
+  }
+});
+
+describe('a deployment of an earlier build', { concurrency: true }, () => {
+  for (const commit of INSTALLED) {
     it(`is updated without a restart: ${commit.slice(0, 7)}`, { skip: noSite }, async (t) => {
       const site = await Site.start(t, 'redis-7.0');
       writeFolder(commit, path.join(site.folder, 'deployment'), { hosts: SERVERS });
