@@ -38,6 +38,9 @@ async function oneRedis(t, ...versions) {
       > /etc/systemd/system/redis-server.service
     systemctl enable --now redis-server
     seq 20000 | sed "s/.*/set call:& active ex 3600/" | redis-cli --pipe'`);
+  // By default, each of the three new servers waits 5 s for its copy of the data.
+  if (!isLongRun) await site.sh('ssh 10.0.0.11 redis-cli config set repl-diskless-sync-delay 0');
+
   const [open] = step('What you need');
   await site.sh('ssh 10.0.0.11 redis-cli config set requirepass secret');
   assert.match(await site.sh(`JAMBONES_REDIS_PASSWORD=; ${open}`, 1), /NOAUTH/);

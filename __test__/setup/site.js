@@ -164,12 +164,18 @@ class Site {
 
   /** Stops all apps, and asserts that Redis has exactly the acknowledged writes and that none failed. */
   async audit(variables, failovers = 0) {
-    for (const { end, key, library } of this.apps) {
-      const { text } = await end();
+    const outputs = await Promise.all(this.apps.map(({ end }) => end()));
+    const reads = this.apps.flatMap(({ key }) => [
+      ['llen', `${key}:list`],
+      ['get', key]
+    ]);
+    const stored = (await this.ask(variables, ...reads)).map(Number);
+
+    for (const [at, { library }] of this.apps.entries()) {
+      const { text } = outputs[at];
       const { written, counted, failed } = JSON.parse(text.slice(text.lastIndexOf('{"written"')));
       assert.ok(written > 0 && counted > 0);
-      const found = await this.ask(variables, ['llen', `${key}:list`], ['get', key]);
-      assert.deepEqual(found.map(Number), [written, counted], `${library} ${failed}`);
+      assert.deepEqual(stored.slice(2 * at, 2 * at + 2), [written, counted], `${library} ${failed}`);
       // As the pages say, ioredis does not retry the transaction that a failover interrupts.
       const excused = library === ORIGINAL ? failovers : 0;
       assert.deepEqual(
