@@ -58,7 +58,7 @@ it("advice about Redis' defaults is printed last, and does not affect the exit c
     for (const node of facts.nodes) Object.assign(node, { maxmemory: 0, syncDelay: 5 });
     const labels = () => {
       const findings = runChecks(facts);
-      const text = toText({ findings, variables: {}, verdict: verdict(facts, findings) }, coloursFor({}, {}));
+      const text = toText({ facts, findings, verdict: verdict(facts, findings) }, coloursFor({}, {}));
       return [exitCode(findings), ...text.match(/^(?:ADVICE|WARNING)/gm)];
     };
     assert.deepEqual(labels(), [0, ...Array(count).fill('ADVICE')]);
@@ -131,11 +131,11 @@ describe('findings for a planned failover', () => {
 describe('the report', () => {
   const facts = healthyFacts();
   facts.sentinels[0].tilt = true;
+  facts.configuration.variables = { JAMBONES_REDIS_SENTINELS: 'a' };
   /** @param {import('../../cli/shared/types').Facts} about */
   const reportOn = (about) => {
     const findings = runChecks(about);
-    const variables = { JAMBONES_REDIS_SENTINELS: 'a' };
-    return { findings, variables, verdict: verdict(about, findings) };
+    return { facts: about, findings, verdict: verdict(about, findings) };
   };
   const report = reportOn(facts);
   const plain = coloursFor({}, {});

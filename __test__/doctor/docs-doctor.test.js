@@ -4,11 +4,10 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const { runChecks, verdict } = require('../../cli/shared/checks');
+const { DOCTOR_AS_OPERATOR } = require('../../cli/shared/checks/commands');
 const { FINDINGS } = require('../../cli/shared/finding-table');
-const { toText } = require('../../cli/doctor/report');
-const { coloursFor } = require('../../cli/terminal/colours');
 const { healthyFacts } = require('../support/doctor-facts');
+const { documentedReport, reportOn, stopServer } = require('./reports');
 
 const ROOT = path.join(__dirname, '../..');
 const read = (/** @type {string[]} */ ...parts) => fs.readFileSync(path.join(ROOT, ...parts), 'utf8');
@@ -32,34 +31,36 @@ describe('docs/doctor.md', () => {
 
   it('documents exactly the findings that exist', () => {
     assert.ok(ids.length > 50);
-    const [, findings] = read('docs', 'doctor.md').split('\n## Findings\n');
+    const page = read('docs', 'doctor.md');
+    const findings = page.slice(page.indexOf('| id | level |'));
     const rows = findings.split('\n').filter((line) => line.startsWith('| `'));
     const documented = all(rows.map((row) => row.split('|')[1]).join('\n'), /`([a-z0-9-]+)`/g);
     assert.deepEqual(documented, ids);
     assert.deepEqual(Object.keys(FINDINGS).sort(), ids);
   });
 
-  it('shows a report as it is printed', () => {
+  it('shows the report on a stopped server as it is printed', () => {
     const facts = healthyFacts();
-    const message = 'AUTH: WRONGPASS the server refuses the username or the password';
-    const reach = { ok: false, ms: 1, code: 'ERR_REDIS_AUTH', message };
-    facts.nodes = facts.nodes.map(({ address, expected }) => ({
-      address,
-      expected,
-      reach,
-      denied: [],
-      unseen: []
-    }));
-    facts.tls = [];
-    Object.assign(facts.configuration, { tls: false, tlsFiles: false });
-    facts.client = { error: reach };
-    const findings = runChecks(facts);
-    const text = toText({ findings, variables: {}, verdict: verdict(facts, findings) }, coloursFor({}, {}));
-    const [, shown] =
-      read('docs', 'doctor.md')
-        .split('\n$ node_modules/.bin/redis-native doctor\n')[1]
-        .match(/^(.*?)\n```/s) ?? [];
-    assert.equal(shown, text);
+    stopServer(facts, 2);
+    for (const node of facts.nodes) node.minReplicas = 0;
+    assert.equal(documentedReport(), reportOn(facts));
+  });
+
+  it('explains each state of the table', () => {
+    const folder = 'cli/doctor/report/overview';
+    const code = fs.readdirSync(path.join(ROOT, folder)).map((name) => read(folder, name));
+    const states = all(code.join('\n'), /(?:healthy|doubtful|faulty)\((?:'|`\$\{text\}, )([\w ,]+)['`]\)/g);
+    assert.ok(states.length > 20);
+    const page = read('docs', 'doctor.md');
+    assert.deepEqual(
+      states.filter((state) => !page.includes(`${state}\``)),
+      []
+    );
+  });
+
+  it('shows the command for an operator that the report and operations.md give', () => {
+    for (const page of ['doctor.md', 'operations.md'])
+      assert.ok(read('docs', page).includes(`\n${DOCTOR_AS_OPERATOR}\n`), page);
   });
 
   it('links to existing pages by URL, because the package has no docs folder', () => {

@@ -299,9 +299,7 @@ describe('the headline', () => {
   function reportOn(...changes) {
     const facts = factsWith(...changes);
     const findings = runChecks(facts);
-    return inOneLine(
-      toText({ findings, variables: {}, verdict: verdict(facts, findings) }, coloursFor({}, {}))
-    );
+    return inOneLine(toText({ facts, findings, verdict: verdict(facts, findings) }, coloursFor({}, {})));
   }
 
   it('says if only the process of the master is assumed to fail', () => {

@@ -141,7 +141,8 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
   });
 
   it('a Sentinel variable is wrong', async (t) => {
-    const { env, master, sentinels } = await group(t, { sentinelPassword: 'secret' });
+    // Without snapshots, the warning about lost data would come before the one about the variable.
+    const { env, master, sentinels } = await group(t, { sentinelPassword: 'secret', args: ['save 300 1'] });
     const misspelt = `sentinal.invalid:${sentinels[0].port}`;
     const cases = {
       'a misspelt host': [

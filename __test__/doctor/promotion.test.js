@@ -301,7 +301,10 @@ describe('doctor predicts a failover', { concurrency: 4 }, () => {
       inOneLine(stdout),
       /^jambonz works .* would survive a failover, but some conditions were not checked\. Examined/
     );
-    assert.match(inOneLine(stdout), /Not checked.* the Sentinels' permissions.* doctor --failover/);
+    assert.match(
+      inOneLine(stdout),
+      /Not checked.* the Sentinels' permissions.* operator's credentials would settle .*operator\.env.* doctor --failover/
+    );
 
     const cwd = temporaryFolder('promotion-');
     const lines = Object.entries(env).map((pair) => pair.join('='));

@@ -13,7 +13,7 @@ test('doctor shows a failover as it happens, and measures one', { timeout: 120_0
   t.after(() => deployment.stop());
   const { child, shows, ended } = startCommand(['doctor', '--watch'], deployment.env);
   t.after(() => child.kill('SIGKILL'));
-  await shows(/Z ready: /);
+  await shows(/^server +role .* master +2 of 2 replicas online.*^Watching.*Z ready: /ms);
 
   const { code, stdout, stderr } = await runCommand(['doctor', '--failover', '--yes', '--json'], {
     env: deployment.env

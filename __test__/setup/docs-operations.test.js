@@ -91,6 +91,12 @@ describe('the deployment of docs/operations.md', { concurrency: true }, () => {
     skip: noProxy
   }, async (t) => {
     const site = await setUp(t, 'redis-7.0');
+    const report = await site.sh(`${block('See which server')} || [ $? = 1 ]`);
+    assert.match(report, /^jambonz works with this Redis, and would survive a failover\. /);
+    assert.match(
+      report,
+      / 10\.0\.0\.11:6379 master 2 of 2 replicas online .* 10\.0\.0\.12:6379 replica in sync /
+    );
     await site.sh(CHECK.replace(/$/gm, ' || [ $? = 1 ]'));
     const master = await site.master();
     assert.notEqual(master, SERVERS[0]);

@@ -194,7 +194,7 @@ class Site {
     // `healthy` checks for warnings afterwards.
     for (const block of blocks)
       await this.sh(
-        block.replace(/10\.0\.0\.1(\d)/g, (_, n) => hosts[n - 1]).replace(/doctor\)$/, '$& || [ $? = 1 ]')
+        block.replace(/10\.0\.0\.1(\d)/g, (_, n) => hosts[n - 1]).replace(/doctor$/m, '$& || [ $? = 1 ]')
       );
     await this.healthy();
     assert.equal((await this.master()) === master, Boolean(back));

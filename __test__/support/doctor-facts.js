@@ -67,6 +67,8 @@ function node(address) {
     role: isMaster ? 'master' : 'replica',
     runId: `process of ${address}`,
     replicationId: 'ours',
+    follows: isMaster ? undefined : MASTER,
+    link: isMaster ? undefined : 'up',
     version: '7.0.15',
     flavour: 'Redis',
     user: 'app',

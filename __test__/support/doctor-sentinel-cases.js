@@ -218,7 +218,11 @@ const SENTINEL_CASES = {
   ],
   'Sentinels without a password': [
     (f) => Object.assign(f.configuration, { sentinelPassword: false }),
-    ['sentinel-no-password', 'warning', /26379 does not require a password/]
+    [
+      'sentinel-no-password',
+      'warning',
+      /26379 does not require a password.* 10\.0\.0\.2:26379, 10\.0\.0\.3:26379 /
+    ]
   ],
   'no password at all': [
     (f) => Object.assign(f.configuration, { password: false }),

@@ -12,6 +12,7 @@ const { whileWriting } = require('./test-writer');
 const { exitCode } = require('../shared/checks');
 const { checkPlannedFailover } = require('./failover-findings');
 const { linesOf } = require('./report');
+const { worstFirst } = require('./report/order');
 
 /** @typedef {import('../shared/types').Facts} Facts */
 /** @typedef {import('../shared/types').FailoverFacts} FailoverFacts */
@@ -81,7 +82,7 @@ function show(findings, { json, failover }) {
 async function run({ facts, options, findings: before }, { yes, json }) {
   if (exitCode(before) === 2 || facts.app?.blindSpots.length) {
     const reported = before.filter(({ level }) => level !== 'ok');
-    show(reported, { json });
+    show(json ? reported : worstFirst(reported), { json });
     throw new CommandLineError('No failover was started. Fix the problems above first.');
   }
 

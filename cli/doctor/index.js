@@ -15,10 +15,11 @@ const { toText } = require('./report');
 
 const USAGE = `usage: redis-native doctor [options]
 
-Checks whether jambonz works with its Redis and would survive a failover, and
-explains how to fix each problem. It reads the same variables as the apps
-(JAMBONES_REDIS_*, ENABLE_JAMBONES_REDIS_TLS), so run it in an app's environment
-or use --pid. It writes and deletes a few test keys (jambonz:doctor:*).
+Checks whether jambonz works with its Redis and would survive a failover, shows
+the state of each server, and explains how to fix each problem. It reads the
+same variables as the apps (JAMBONES_REDIS_*, ENABLE_JAMBONES_REDIS_TLS), so run
+it in an app's environment or use --pid. It writes and deletes a few test keys
+(jambonz:doctor:*).
 
   --pid N      use the settings of the running app with process id N, or of
                the app that process N has started (npm start, pm2-runtime)
@@ -64,14 +65,7 @@ async function examine({ failover }, app, onProgress) {
  */
 function show({ facts, findings, verdict: answers, exitCode: code }, { json, verbose }) {
   if (json) sayJson({ exitCode: code, ...answers, findings, facts });
-  else {
-    const { variables } = facts.configuration;
-    write(
-      toText({ findings, variables, verdict: answers, pid: facts.app?.pid }, coloursFor(process.stdout), {
-        verbose
-      })
-    );
-  }
+  else write(toText({ facts, findings, verdict: answers }, coloursFor(process.stdout), { verbose }));
 }
 
 /**

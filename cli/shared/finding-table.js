@@ -2,11 +2,14 @@
 
 // The findings of doctor. The level, the text and the advice depend on the facts, so the checks supply them.
 
+/** @typedef {'data' | 'access' | 'outage' | 'tuning'} Harm lost data, open access, an outage, or none of these */
+
 /**
  * @typedef {object} FindingProperties
  * @property {import('./types').Topic} topic
+ * @property {Harm} [harm] the worst result of the problem, by default `outage`. It orders the report
  * @property {'design' | 'doubt' | 'assumption'} [kind]
- *   - `design`: a warning that rarely explains a new problem, and is listed after the others
+ *   - `design`: a warning that rarely explains a new problem, and is listed after the others of its harm
  *   - `doubt`: names a fact without which the simulated failover has no verdict
  *   - `assumption`: is printed below the verdict "would survive"
  */
@@ -20,9 +23,9 @@ const FINDINGS = {
   'invalid-variable': { topic: 'configuration' },
   'nothing-configured': { topic: 'configuration' },
   'pm2-list-outdated': { topic: 'configuration' },
-  'tls-switched-off': { topic: 'configuration' },
+  'tls-switched-off': { topic: 'configuration', harm: 'access' },
   'unknown-variable': { topic: 'configuration' },
-  'unused-variables': { topic: 'configuration', kind: 'design' },
+  'unused-variables': { topic: 'configuration', harm: 'tuning', kind: 'design' },
 
   'master-flags': { topic: 'sentinels' },
   'master-is-replica': { topic: 'sentinels' },
@@ -34,13 +37,13 @@ const FINDINGS = {
   'sentinel-misses-peers': { topic: 'sentinels' },
   'sentinel-refuses-credentials': { topic: 'sentinels' },
   'sentinel-repeated': { topic: 'sentinels' },
-  'sentinel-settings-differ': { topic: 'sentinels', kind: 'design' },
-  'sentinel-slow': { topic: 'sentinels', kind: 'design' },
-  'sentinel-stranger': { topic: 'sentinels' },
+  'sentinel-settings-differ': { topic: 'sentinels', harm: 'tuning', kind: 'design' },
+  'sentinel-slow': { topic: 'sentinels', harm: 'tuning', kind: 'design' },
+  'sentinel-stranger': { topic: 'sentinels', harm: 'data' },
   'sentinel-tilt': { topic: 'sentinels' },
   'sentinel-unreachable': { topic: 'sentinels' },
   'sentinels-agree': { topic: 'sentinels' },
-  'sentinels-disagree': { topic: 'sentinels' },
+  'sentinels-disagree': { topic: 'sentinels', harm: 'data' },
 
   candidates: { topic: 'failover' },
   'cannot-rejoin': { topic: 'failover' },
@@ -49,8 +52,8 @@ const FINDINGS = {
   'client-via-proxy': { topic: 'failover' },
   'commands-renamed': { topic: 'failover', kind: 'doubt' },
   'down-after-long': { topic: 'failover', kind: 'design' },
-  'down-after-short': { topic: 'failover', kind: 'design' },
-  'even-sentinels': { topic: 'failover', kind: 'design' },
+  'down-after-short': { topic: 'failover', harm: 'data', kind: 'design' },
+  'even-sentinels': { topic: 'failover', harm: 'tuning', kind: 'design' },
   'failover-failed': { topic: 'failover' },
   'failover-host-names': { topic: 'failover', kind: 'assumption' },
   'failover-one-host': { topic: 'failover', kind: 'assumption' },
@@ -64,7 +67,7 @@ const FINDINGS = {
   'node-listed-twice': { topic: 'failover' },
   'old-redis-down': { topic: 'failover' },
   outage: { topic: 'failover' },
-  'promoted-lacks-data': { topic: 'failover' },
+  'promoted-lacks-data': { topic: 'failover', harm: 'data' },
   'promoted-rejects-writes': { topic: 'failover' },
   'promotion-impossible': { topic: 'failover' },
   proxy: { topic: 'failover' },
@@ -73,32 +76,32 @@ const FINDINGS = {
   'quorum-check': { topic: 'failover' },
   'quorum-of-one': { topic: 'failover', kind: 'design' },
   'quorum-too-large': { topic: 'failover' },
-  'replica-foreign': { topic: 'failover' },
+  'replica-foreign': { topic: 'failover', harm: 'data' },
   'replica-lost': { topic: 'failover' },
   'sentinels-share-a-host': { topic: 'failover', kind: 'design' },
   standalone: { topic: 'failover' },
-  'sync-delay': { topic: 'failover' },
+  'sync-delay': { topic: 'failover', harm: 'tuning' },
   'too-few-sentinels': { topic: 'failover', kind: 'design' },
   'votes-denied': { topic: 'failover' },
   'wait-replicas-tight': { topic: 'failover' },
   'writes-failed': { topic: 'failover' },
   'writes-held': { topic: 'failover' },
   'writes-kept': { topic: 'failover' },
-  'writes-lost': { topic: 'failover' },
-  'writes-not-held': { topic: 'failover' },
-  'writes-repeated': { topic: 'failover' },
+  'writes-lost': { topic: 'failover', harm: 'data' },
+  'writes-not-held': { topic: 'failover', harm: 'data' },
+  'writes-repeated': { topic: 'failover', harm: 'data' },
 
   'commands-allowed': { topic: 'access' },
   'commands-denied': { topic: 'access' },
   'commands-failed': { topic: 'access' },
   'database-denied': { topic: 'access' },
   'keys-denied': { topic: 'access' },
-  'no-password': { topic: 'access', kind: 'design' },
-  'node-denied': { topic: 'access' },
+  'no-password': { topic: 'access', harm: 'access', kind: 'design' },
+  'node-denied': { topic: 'access', harm: 'tuning' },
   'parting-denied': { topic: 'access', kind: 'design' },
   'sentinel-denied': { topic: 'access' },
   'sentinel-denies': { topic: 'access' },
-  'sentinel-no-password': { topic: 'access', kind: 'design' },
+  'sentinel-no-password': { topic: 'access', harm: 'access', kind: 'design' },
   'sentinel-polled': { topic: 'access', kind: 'design' },
   subscribed: { topic: 'access' },
 
@@ -120,28 +123,28 @@ const FINDINGS = {
   'node-is-replica': { topic: 'nodes' },
   'node-is-sentinel': { topic: 'nodes' },
   'node-unreachable': { topic: 'nodes' },
-  'persistence-fails': { topic: 'nodes' },
-  'replica-lags': { topic: 'nodes' },
+  'persistence-fails': { topic: 'nodes', harm: 'data' },
+  'replica-lags': { topic: 'nodes', harm: 'data' },
   'replica-refuses-credentials': { topic: 'nodes' },
   'replica-unreachable': { topic: 'nodes' },
-  'role-unknown': { topic: 'nodes', kind: 'design' },
-  'unexpected-role': { topic: 'nodes' },
+  'role-unknown': { topic: 'nodes', harm: 'tuning', kind: 'design' },
+  'unexpected-role': { topic: 'nodes', harm: 'data' },
   'version-too-old': { topic: 'nodes' },
   'versions-differ': { topic: 'nodes', kind: 'design' },
   'write-refused': { topic: 'nodes' },
 
-  eviction: { topic: 'memory', kind: 'design' },
-  'keys-evicted': { topic: 'memory' },
+  eviction: { topic: 'memory', harm: 'data', kind: 'design' },
+  'keys-evicted': { topic: 'memory', harm: 'data' },
   'memory-nearly-full': { topic: 'memory' },
   'no-maxmemory': { topic: 'memory' },
-  'no-persistence': { topic: 'memory', kind: 'design' },
+  'no-persistence': { topic: 'memory', harm: 'data', kind: 'design' },
   persistence: { topic: 'memory' },
-  'quick-restart': { topic: 'memory' },
+  'quick-restart': { topic: 'memory', harm: 'data' },
 
   client: { topic: 'time' },
   clock: { topic: 'time' },
-  'password-not-needed': { topic: 'time', kind: 'design' },
-  'round-trip': { topic: 'time', kind: 'design' },
+  'password-not-needed': { topic: 'time', harm: 'access', kind: 'design' },
+  'round-trip': { topic: 'time', harm: 'tuning', kind: 'design' },
   'wait-replicas-not-met': { topic: 'time' }
 };
 

@@ -47,6 +47,9 @@ const failoverFailure = (id, text, advice) => create(id, 'failure', { concerns: 
 /** @param {Finding} finding */
 const kindOf = ({ id }) => propertiesOf(id).kind;
 
+/** @param {Finding} finding */
+const harmOf = ({ id }) => propertiesOf(id).harm ?? 'outage';
+
 /**
  * @param {boolean} isConsequence whether another finding reports the cause
  * @param {Finding} finding
@@ -79,6 +82,7 @@ module.exports = {
   consequenceIf,
   counted,
   failoverFailure,
+  harmOf,
   kindOf,
   ok,
   warning

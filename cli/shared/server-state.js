@@ -16,6 +16,9 @@ const MAX_PING_AGE_MS = 2000;
 const MAX_SILENCE_MS = 5000;
 /** Sentinels send INFO every ten seconds, and do not promote a replica that has missed three. */
 const MAX_INFO_AGE_MS = 30_000;
+/** A replica lags if it exceeds one of these. It acknowledges its offset once a second. */
+const MAX_LAG_SECONDS = 5;
+const MAX_LAG_BYTES = 10 * 1024 * 1024;
 
 /**
  * @param {Pick<MonitoredInstance, 'flags'>} instance
@@ -85,13 +88,21 @@ const hasCandidate = (sentinels) =>
 /**
  * @param {SentinelFacts[]} sentinels
  * @param {string} address of a node or a Sentinel
- * @returns {boolean} whether every Sentinel that monitors the address can reach it
+ * @returns {MonitoredInstance[]} what each Sentinel that monitors the address reports about it
  */
-function isReachedBySentinels(sentinels, address) {
-  const seen = sentinels.flatMap(({ names, master, replicas = [], peers = [] }) => [
+const viewsOf = (sentinels, address) =>
+  sentinels.flatMap(({ names, master, replicas = [], peers = [] }) => [
     ...(master && names === address ? [master] : []),
     ...[...replicas, ...peers].filter((instance) => instance.address === address)
   ]);
+
+/**
+ * @param {SentinelFacts[]} sentinels
+ * @param {string} address of a node or a Sentinel
+ * @returns {boolean} whether every Sentinel that monitors the address can reach it
+ */
+function isReachedBySentinels(sentinels, address) {
+  const seen = viewsOf(sentinels, address);
   return seen.length > 0 && seen.every(isResponding);
 }
 
@@ -112,7 +123,18 @@ const isNearMaxClients = ({ clients = 0, maxClients = 0 }) => maxClients > 0 && 
 const isCluster = ({ cluster, failed }) =>
   cluster || /\b(?:MOVED|CLUSTERDOWN|CROSSSLOT)\b/.test(failed?.message ?? '');
 
+/**
+ * @param {import('./types').NodeFacts} node
+ * @returns {string | undefined} the error code of the test write, or TIMEOUT, unless it was the ACL that denied it
+ */
+function writeErrorCode({ write }) {
+  if (write === undefined || write === 'OK' || write.startsWith('NOPERM')) return undefined;
+  return /no (?:reply|connection) within/.test(write) ? 'TIMEOUT' : write.split(' ')[0];
+}
+
 module.exports = {
+  MAX_LAG_BYTES,
+  MAX_LAG_SECONDS,
   hasCandidate,
   isAvailable,
   isCluster,
@@ -125,5 +147,7 @@ module.exports = {
   isSameProcess,
   lacksInfo,
   onlineReplicas,
-  signsOfFailover
+  signsOfFailover,
+  viewsOf,
+  writeErrorCode
 };

@@ -10,18 +10,26 @@ const WIDTH = 80;
  */
 const visibleJson = (value) => JSON.stringify(value, null, 2).split('\n').map(escapeControlChars).join('\n');
 
+/** @returns {number} the number of columns that a line of output should not exceed */
+function lineWidth() {
+  const { isTTY, columns } = process.stdout;
+  return isTTY && columns ? Math.min(columns, WIDTH) : WIDTH;
+}
+
 /**
  * Escapes control characters and wraps the text. Long words are not split, so that they can be copied.
  * @param {string} text
  * @param {string} [head] a label before the first line; the following lines are indented by its width
+ * @param {RegExp} [unbroken] matches phrases that are not split either
  * @returns {string}
  */
-function paragraph(text, head = '') {
-  const { isTTY, columns } = process.stdout;
-  const width = isTTY && columns ? Math.min(columns, WIDTH) : WIDTH;
+function paragraph(text, head = '', unbroken = undefined) {
+  const width = lineWidth();
   const margin = ' '.repeat(head.length);
   // Runs of spaces are collapsed, so that text from a server cannot imitate a separate line.
-  const [first, ...words] = escapeControlChars(text).trim().split(/ +/);
+  const visible = escapeControlChars(text).replace(/ +/g, ' ');
+  const [first = '', ...words] =
+    visible.match(new RegExp(`(?:${unbroken?.source ?? '\\S'})\\S*|\\S+`, 'g')) ?? [];
   const lines = [head + first];
   for (const word of words) {
     const longer = `${lines.at(-1)} ${word}`;
@@ -31,4 +39,4 @@ function paragraph(text, head = '') {
   return lines.join('\n');
 }
 
-module.exports = { paragraph, visibleJson };
+module.exports = { lineWidth, paragraph, visibleJson };

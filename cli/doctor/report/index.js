@@ -3,9 +3,13 @@
 const { escapeControlChars } = require('../../../lib/escape-control-chars');
 const { paragraph } = require('../../terminal/text');
 const { counted, kindOf } = require('../../shared/finding');
+const { COMMAND } = require('../../shared/checks/commands');
 const { isDoubt } = require('../../shared/checks/failover');
 const { migrationHint } = require('../../shared/checks/migration');
 const { mergeSimilar } = require('./merge-similar');
+const { worstFirst } = require('./order');
+const { overview } = require('./overview');
+const { withoutRepeatedAdvice } = require('./repeated-advice');
 
 /** @typedef {import('../../shared/types').Finding} Finding */
 /** @typedef {import('../../terminal/colours').Colours} Colours */
@@ -23,10 +27,10 @@ const TITLES = {
   time: 'Client, round trips, clocks'
 };
 
-/** @typedef {import('../../shared/types').Level | 'advisory'} Kind */
+/** @typedef {import('./order').Severity} Severity */
 
-/** @type {Record<Kind, {label: string, colour: 'green' | 'yellow' | 'red'}>} */
-const KINDS = {
+/** @type {Record<Severity, {label: string, colour: 'green' | 'yellow' | 'red'}>} */
+const LABELS = {
   failure: { label: 'FAILURE', colour: 'red' },
   warning: { label: 'WARNING', colour: 'yellow' },
   advisory: { label: 'ADVICE', colour: 'yellow' },
@@ -37,13 +41,13 @@ const LABEL_WIDTH = 'WARNING  '.length;
 
 /**
  * @param {string} text
- * @param {Kind} kind
+ * @param {Severity} severity
  * @param {Colours} colours
  * @returns {string}
  */
-function findingText(text, kind, colours) {
-  const { label, colour } = KINDS[kind];
-  return paragraph(text, label.padEnd(LABEL_WIDTH)).replace(label, colours[colour](label));
+function findingText(text, severity, colours) {
+  const { label, colour } = LABELS[severity];
+  return paragraph(text, label.padEnd(LABEL_WIDTH), COMMAND).replace(label, colours[colour](label));
 }
 
 /**
@@ -52,7 +56,7 @@ function findingText(text, kind, colours) {
  * @returns {string}
  */
 function adviceText(advice, colours) {
-  const lines = paragraph(advice, `${' '.repeat(LABEL_WIDTH)}-> `).split('\n');
+  const lines = paragraph(advice, `${' '.repeat(LABEL_WIDTH)}-> `, COMMAND).split('\n');
   return lines.map(colours.dim).join('\n');
 }
 
@@ -71,10 +75,8 @@ function linesOf(findings, colours) {
   }
 
   return [...groups.values()].flatMap((group) => {
-    const [{ advice, advisory }] = group;
-    const lines = mergeSimilar(group).map(({ text, level }) =>
-      findingText(text, advisory ? 'advisory' : level, colours)
-    );
+    const [{ advice }] = group;
+    const lines = mergeSimilar(group).map(({ text, severity }) => findingText(text, severity, colours));
     return advice ? [...lines, adviceText(advice, colours)] : lines;
   });
 }
@@ -84,17 +86,6 @@ function linesOf(findings, colours) {
  * @returns {boolean} whether the finding needs its own fix
  */
 const isProblem = ({ level, consequence }) => level !== 'ok' && !consequence;
-
-/**
- * @param {Finding} problem
- * @returns {number} lower for findings that are more likely to be the cause of a problem
- */
-function rank(problem) {
-  const { level, concerns, advisory } = problem;
-  if (advisory) return 4;
-  if (level === 'failure') return concerns === 'work' ? 0 : 1;
-  return kindOf(problem) === 'design' ? 3 : 2;
-}
 
 /**
  * @param {Verdict} verdict
@@ -140,29 +131,33 @@ function details(findings, variables, colours) {
 }
 
 /**
- * Formats the verdict and the problems, and with `verbose` all other findings too.
- * @param {{findings: Finding[], variables: Record<string, string>, verdict: Verdict, pid?: number}} report
+ * Formats the verdict, the table of servers and the problems, and with `verbose` all other findings too.
+ * @param {{facts: import('../../shared/types').Facts, findings: Finding[], verdict: Verdict}} report
  * @param {Colours} colours
  * @param {{verbose?: boolean}} [options]
  */
-function toText({ findings, variables, verdict, pid }, colours, { verbose } = {}) {
-  const problems = findings.filter(isProblem).sort((a, b) => rank(a) - rank(b));
+function toText({ facts, findings, verdict }, colours, { verbose } = {}) {
   const colour = verdict.works !== false && verdict.survives !== false ? colours.bold : colours.red;
   const lines = paragraph(verdictText(verdict, findings)).split('\n').map(colour);
+  const addSection = (/** @type {string[]} */ section) => section.length > 0 && lines.push('', ...section);
 
   const examined = findings.find(({ id }) => id === 'configuration');
-  if (examined)
-    lines.push(paragraph(`Examined: ${examined.text}${pid ? `, as used by process ${pid}` : ''}.`));
-  const assumptions = findings.filter((finding) => kindOf(finding) === 'assumption');
-  if (verdict.survives) lines.push(...assumptions.map(({ text }) => paragraph(text)));
+  const user = facts.app ? `, as used by process ${facts.app.pid}` : '';
+  if (examined) lines.push(paragraph(`Examined: ${examined.text}${user}.`));
+  addSection(overview(facts, colours));
+  const isAssumption = (/** @type {Finding} */ finding) => kindOf(finding) === 'assumption';
+  if (verdict.survives)
+    addSection(findings.filter(isAssumption).map(({ text }) => paragraph(text, '', COMMAND)));
 
-  if (problems.length > 0) lines.push('', ...linesOf(problems, colours));
+  const ordered = [...worstFirst(findings.filter(isProblem)), ...findings.filter((one) => !isProblem(one))];
+  const shown = withoutRepeatedAdvice(ordered, facts);
+  addSection(linesOf(shown.filter(isProblem), colours));
   lines.push(...migrationHint(verdict, findings).map((text) => paragraph(text)));
 
-  const rest = findings.filter((finding) => !isProblem(finding));
-  if (verbose) return [...lines, ...details(rest, variables, colours)].join('\n');
-  const passed = rest.filter((finding) => finding.level === 'ok' && !assumptions.includes(finding)).length;
-  if (passed > 0) lines.push('', `${counted(passed, 'check')} passed; --verbose lists them.`);
+  const rest = shown.filter((finding) => !isProblem(finding));
+  if (verbose) return [...lines, ...details(rest, facts.configuration.variables, colours)].join('\n');
+  const passed = rest.filter((finding) => finding.level === 'ok' && !isAssumption(finding)).length;
+  if (passed > 0) addSection([`${counted(passed, 'check')} passed; --verbose lists them.`]);
   return lines.join('\n');
 }
 

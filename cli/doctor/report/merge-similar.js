@@ -1,7 +1,9 @@
 'use strict';
 
+const { severityOf } = require('./order');
+
 /** @typedef {import('../../shared/types').Finding} Finding */
-/** @typedef {{words: string[], level: import('../../shared/types').Level, at?: number, others: string[]}} Statement */
+/** @typedef {{words: string[], severity: import('./order').Severity, at?: number, others: string[]}} Statement */
 
 /**
  * @param {Statement} statement
@@ -17,27 +19,28 @@ function difference({ words: own, at }, words) {
 /**
  * Merges findings whose texts differ only in the name of a server or variable.
  * @param {Finding[]} findings
- * @returns {{text: string, level: import('../../shared/types').Level}[]}
+ * @returns {{text: string, severity: import('./order').Severity}[]}
  */
 function mergeSimilar(findings) {
   /** @type {Statement[]} */
   const statements = [];
-  for (const { text, level } of findings) {
-    const words = text.split(' ');
+  for (const finding of findings) {
+    const severity = severityOf(finding);
+    const words = finding.text.split(' ');
     const same = statements.find(
-      (statement) => statement.level === level && difference(statement, words) !== undefined
+      (statement) => statement.severity === severity && difference(statement, words) !== undefined
     );
     if (same) {
       same.at = difference(same, words);
       same.others.push(words[Number(same.at)].replace(/:$/, ''));
     } else {
-      statements.push({ words, level, others: [] });
+      statements.push({ words, severity, others: [] });
     }
   }
 
-  return statements.map(({ words, level, others }) => {
+  return statements.map(({ words, severity, others }) => {
     const text = words.join(' ');
-    return { level, text: others.length > 0 ? `${text}. Also affected: ${others.join(', ')}` : text };
+    return { severity, text: others.length > 0 ? `${text}. Also affected: ${others.join(', ')}` : text };
   });
 }
 

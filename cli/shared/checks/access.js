@@ -168,30 +168,36 @@ function checkDiagnosticAccess({ nodes, configuration }) {
 /** @param {{address: string, reach: import('../types').Reach}} server */
 const isExposed = ({ address, reach }) => reach.ok && !isLoopback(fromText(address).host);
 
+/** @param {{address: string}[]} servers at least one */
+function openText([first, ...others]) {
+  const also = others.length > 0 ? `. Also affected: ${others.map(({ address }) => address).join(', ')}` : '';
+  return `${first.address} does not require a password${also}`;
+}
+
 /**
  * @param {Facts} facts
  * @returns {Finding[]}
  */
 function checkPasswords({ configuration, nodes, sentinels }) {
   const findings = [];
-  const node = nodes.find(isExposed);
-  if (node && !configuration.password) {
+  const openNodes = nodes.filter(isExposed);
+  if (openNodes.length > 0 && !configuration.password) {
     findings.push(
       warning(
         'no-password',
-        `${node.address} does not require a password`,
+        openText(openNodes),
         'Anyone who can reach the port can read and change all call data. ' +
           `Give the apps a password, and ${requirePasswordAdvice(configuration, false)}`
       )
     );
   }
 
-  const sentinel = sentinels.find(isExposed);
-  if (sentinel && !configuration.sentinelPassword) {
+  const openSentinels = sentinels.filter(isExposed);
+  if (openSentinels.length > 0 && !configuration.sentinelPassword) {
     findings.push(
       warning(
         'sentinel-no-password',
-        `Sentinel ${sentinel.address} does not require a password`,
+        `Sentinel ${openText(openSentinels)}`,
         'Anyone who can reach the port can change the master. ' +
           'First give every app JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD, ' +
           `and only then require that password on the Sentinels: ${DOCS}/production.md#a-password-for-the-sentinels`

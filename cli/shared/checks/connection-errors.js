@@ -5,6 +5,7 @@
 const { fromText } = require('../address');
 const { DOCS, errorCodeUrl } = require('../docs');
 const { messageWithCode } = require('../../../lib/errors');
+const { isFailoverNear } = require('../server-state');
 const { requirePasswordAdvice } = require('./password-advice');
 const { certificateNameAdvice, clientCertificateAdvice, credentialVariables } = require('./settings');
 
@@ -208,18 +209,19 @@ const areAllUnreachable = (sentinels) =>
   sentinels.length > 0 && sentinels.every(({ reach }) => UNREACHABLE_CODE.test(reach.code ?? ''));
 
 /**
- * @param {string} subject the server that may be gone
- * @param {boolean} isFailoverNear
+ * @param {import('../types').SentinelFacts[]} sentinels
+ * @returns {string} the same sentence for each server that is down, so that the report can print it once
  */
-const resetAdvice = (subject, isFailoverNear) =>
-  isFailoverNear
+const resetAdvice = (sentinels) =>
+  isFailoverNear(sentinels)
     ? 'Do not run SENTINEL RESET now: it would also discard the list of replicas and abort the failover.'
-    : `If ${subject} was removed permanently, run SENTINEL RESET '*' on each Sentinel.`;
+    : "If a server was removed permanently, run SENTINEL RESET '*' on each Sentinel.";
 
 /** @param {number} ms */
 const rounded = (ms) => (ms < 10 ? Math.round(ms * 10) / 10 : Math.round(ms));
 
 module.exports = {
+  ADVICE_BY_CODE,
   PROXY_ADVICE,
   UNREACHABLE_CODE,
   areAllUnreachable,

@@ -4,6 +4,7 @@
 
 const { fromText, isLoopback } = require('../address');
 const { advisory, counted, ok, warning } = require('../finding');
+const { nameArgument } = require('./commands');
 const { isSentinel, majorityOf } = require('./majority');
 
 /** @typedef {import('../types').Facts} Facts */
@@ -56,16 +57,24 @@ function checkSentinelCount(monitoring, all) {
 
 /**
  * @param {SentinelFacts[]} sentinels
+ * @returns {string[]} the hosts with several Sentinels, except loopback addresses
+ */
+function sharedHosts(sentinels) {
+  const hosts = sentinels.filter(isSentinel).map(({ address }) => fromText(address).host);
+  return [...new Set(hosts.filter((host, i) => !isLoopback(host) && hosts.indexOf(host) !== i))];
+}
+
+/**
+ * @param {SentinelFacts[]} sentinels
  * @returns {Finding[]}
  */
 function checkSentinelHosts(sentinels) {
-  const hosts = sentinels.filter(isSentinel).map(({ address }) => fromText(address).host);
-  const shared = hosts.filter((host, i) => !isLoopback(host) && hosts.indexOf(host) !== i);
+  const shared = sharedHosts(sentinels);
   if (shared.length === 0) return [];
   return [
     warning(
       'sentinels-share-a-host',
-      `several Sentinels run on ${[...new Set(shared)].join(', ')}`,
+      `several Sentinels run on ${shared.join(', ')}`,
       'These Sentinels would fail together. ' +
         'Run each on its own machine (in Kubernetes, use an anti-affinity rule).'
     )
@@ -74,18 +83,22 @@ function checkSentinelHosts(sentinels) {
 
 /**
  * @param {SentinelFacts[]} monitoring
+ * @param {Facts} facts
  * @returns {Finding[]}
  */
-function checkDownAfter(monitoring) {
+function checkDownAfter(monitoring, facts) {
   const [downAfter] = monitoring.flatMap(({ master }) => (master ? [master.downAfter] : []));
   if (downAfter === undefined) return [];
+  const advice =
+    `Run SENTINEL SET ${nameArgument(facts)} down-after-milliseconds 3000 on each Sentinel, ` +
+    'and set the same value in sentinel.conf.';
 
   if (downAfter > LONG_DOWN_AFTER_MS) {
     return [
       warning(
         'down-after-long',
         `down-after-milliseconds ${downAfter}: calls fail for ${downAfter / 1000} s before a failover begins`,
-        'Run SENTINEL SET <name> down-after-milliseconds 3000 on each Sentinel, and set the same value in sentinel.conf.'
+        advice
       )
     ];
   }
@@ -96,8 +109,7 @@ function checkDownAfter(monitoring) {
         'down-after-short',
         `down-after-milliseconds ${downAfter}: a short stall of the master causes a failover, ` +
           'and can make a planned failover lose writes',
-        'Run SENTINEL SET <name> down-after-milliseconds 3000 on each Sentinel, and set the same value in sentinel.conf. ' +
-          'Do not go below 1000.'
+        `${advice} Do not go below 1000.`
       )
     ];
   }
@@ -140,9 +152,9 @@ function checkFailoverReadiness(facts) {
   return [
     ...checkSentinelCount(monitoring, majorityOf(sentinels).all),
     ...checkSentinelHosts(sentinels),
-    ...checkDownAfter(monitoring),
+    ...checkDownAfter(monitoring, facts),
     ...checkSyncDelay(facts)
   ];
 }
 
-module.exports = { checkFailoverReadiness };
+module.exports = { checkFailoverReadiness, sharedHosts };

@@ -6,6 +6,7 @@
 const { fromText } = require('../address');
 const { appFailure } = require('../finding');
 const { hasCandidate, isFailoverInProgress, isSameProcess } = require('../server-state');
+const { nameArgument, resetCommand } = require('./commands');
 
 /** @typedef {import('../types').Facts} Facts */
 /** @typedef {import('../types').NodeFacts} NodeFacts */
@@ -25,19 +26,23 @@ function isMasterAReplica({ upstream, sentinels, client }) {
  * @param {Facts} facts
  * @returns {string} the commands that make the Sentinels monitor it
  */
-function monitorAdvice(address, { configuration: { masterName: name, password }, sentinels }) {
+function monitorAdvice(address, facts) {
+  const { configuration, sentinels } = facts;
+  const name = nameArgument(facts);
   const { host, port } = fromText(address);
   const {
     quorum = '<quorum>',
     downAfter,
     failoverTimeout
   } = sentinels.find(({ master }) => master)?.master ?? {};
-  const timeouts = `down-after-milliseconds ${downAfter ?? '<ms>'} failover-timeout ${failoverTimeout ?? '<ms>'}`;
+
   // A Sentinel that still has the old address would pass it on to the others.
   return (
     `Run SENTINEL REMOVE ${name} on all Sentinels. Then run on each: ` +
-    `SENTINEL MONITOR ${name} ${host} ${port} ${quorum}, and SENTINEL SET ${name} ${timeouts}. ` +
-    `REMOVE also deletes the other settings for "${name}"${password ? ', such as auth-user and auth-pass' : ''}, ` +
+    `SENTINEL MONITOR ${name} ${host} ${port} ${quorum}, ` +
+    `SENTINEL SET ${name} down-after-milliseconds ${downAfter ?? '<ms>'}, ` +
+    `and SENTINEL SET ${name} failover-timeout ${failoverTimeout ?? '<ms>'}. ` +
+    `REMOVE also deletes the other settings for "${configuration.masterName}"${configuration.password ? ', such as auth-user and auth-pass' : ''}, ` +
     'so copy them from sentinel.conf first, and set them again.'
   );
 }
@@ -56,7 +61,7 @@ function explain(chain, facts) {
     return {
       cause: `of ${chain.length === 2 ? 'itself' : `${monitored.follows}, in a cycle`}, so there is no master`,
       advice:
-        `Run SENTINEL RESET ${facts.configuration.masterName} on each Sentinel, ` +
+        `Run ${resetCommand(facts)} on each Sentinel, ` +
         `so that none lists a node under two addresses. Then run ${promote}.`
     };
   }

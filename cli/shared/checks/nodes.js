@@ -4,11 +4,14 @@ const { fromText } = require('../address');
 const { DOCS } = require('../docs');
 const { appFailure, consequenceIf, counted, failoverFailure, ok, warning } = require('../finding');
 const {
+  MAX_LAG_BYTES,
+  MAX_LAG_SECONDS,
   isCluster,
   isNearMaxClients,
   isFailoverNear,
   isLost,
-  isReachedBySentinels
+  isReachedBySentinels,
+  writeErrorCode
 } = require('../server-state');
 const {
   UNREACHABLE_CODE,
@@ -27,8 +30,6 @@ const { hasTlsFailure } = require('./tls');
 /** @typedef {import('../types').NodeFacts} NodeFacts */
 
 const OLDEST_MAJOR = 5;
-const MAX_LAG_SECONDS = 5;
-const MAX_LAG_BYTES = 10 * 1024 * 1024;
 
 /**
  * @param {NodeFacts} node
@@ -225,9 +226,9 @@ function inClusterMode({ address, cluster, failed }) {
 function checkWrites(node) {
   const { address, write, lastSave, lastAppend, clients, maxClients, holders = [] } = node;
   const findings = [];
+  const code = writeErrorCode(node);
   if (node.loading || node.syncing) findings.push(checkLoading(node));
-  else if (write !== undefined && write !== 'OK' && !write.startsWith('NOPERM')) {
-    const code = /no (?:reply|connection) within/.test(write) ? 'TIMEOUT' : write.split(' ')[0];
+  else if (code !== undefined) {
     findings.push(
       appFailure(
         'write-refused',

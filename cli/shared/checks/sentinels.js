@@ -2,7 +2,7 @@
 
 const { appFailure, consequenceIf, counted, failoverFailure, ok, warning } = require('../finding');
 const { isSentinel, majorityOf, majorityText } = require('./majority');
-const { isFailoverNear, isLost, isReachedBySentinels, signsOfFailover } = require('../server-state');
+const { isLost, isReachedBySentinels, signsOfFailover } = require('../server-state');
 const {
   areAllUnreachable,
   resetAdvice,
@@ -84,7 +84,7 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts, has
   }
 
   const isGone = sentinels.some(({ peers = [] }) => peers.some((peer) => isLostHere(peer, sentinels)));
-  const forgotten = isGone ? ` ${resetAdvice('it', isFailoverNear(sentinels))}` : '';
+  const forgotten = isGone ? ` ${resetAdvice(sentinels)}` : '';
   const finding = { ...warning('sentinel-unreachable', text, advice + forgotten), ...severity };
   return consequenceIf(isTlsFailure, finding);
 }
@@ -179,7 +179,7 @@ function checkHealth({ address, repeated, tilt, reach, rtt = 0, names, peers = [
         warning(
           'sentinel-misses-peers',
           `Sentinel ${address} cannot reach ${lost.map((peer) => peer.address).join(', ')}`,
-          `Start that Sentinel, or check the firewall between the two. ${resetAdvice('it', isFailoverNear(sentinels))}`
+          `Start that Sentinel, or check the firewall between the two. ${resetAdvice(sentinels)}`
         )
       )
     );
@@ -270,7 +270,7 @@ function checkGroup({ sentinels, configuration, nodes: [master] }) {
     appFailure(
       'master-unknown',
       `no Sentinel monitors a master named "${configuration.masterName}"${knownMastersText(answering)}`,
-      'Set JAMBONES_REDIS_SENTINEL_MASTER_NAME to the name in their "sentinel monitor <name> ..." line.'
+      'Set JAMBONES_REDIS_SENTINEL_MASTER_NAME to the name in their "sentinel monitor" line.'
     )
   ];
 }

@@ -5,7 +5,8 @@
 
 const { fromText } = require('../../address');
 const { advisory, consequenceIf, counted, failoverFailure, ok, warning } = require('../../finding');
-const { isAvailable, isFailoverNear, isLost, isResponding } = require('../../server-state');
+const { isAvailable, isLost, isResponding } = require('../../server-state');
+const { nameArgument } = require('../commands');
 const { resetAdvice } = require('../connection-errors');
 const { isSentinel, majorityOf, majorityText } = require('../majority');
 const { PERMISSIONS, deniedTo, rulesFor } = require('./denials');
@@ -126,9 +127,12 @@ function countText(sentinels) {
   return `${majorityText(sentinels)} (quorum ${quorum}, majority ${majority})`;
 }
 
-/** @param {number} majority */
-const lowerQuorum = (majority) =>
-  `Lower the quorum on each Sentinel: SENTINEL SET <name> quorum ${majority}.`;
+/**
+ * @param {number} majority
+ * @param {Scene} scene
+ */
+const lowerQuorum = (majority, { facts }) =>
+  `Lower the quorum: run SENTINEL SET ${nameArgument(facts)} quorum ${majority} on each Sentinel.`;
 
 /**
  * @param {Ballot[]} ballots of which none leads to a failover
@@ -138,11 +142,11 @@ const lowerQuorum = (majority) =>
 function explainDefeat(ballots, scene) {
   const { sentinels } = scene.facts;
   const { reachable, all, quorum, majority, needed } = majorityOf(sentinels);
-  const restore = `Restore the missing Sentinels. ${resetAdvice('one', isFailoverNear(sentinels))}`;
+  const restore = `Restore the missing Sentinels. ${resetAdvice(sentinels)}`;
 
   if (quorum > all) {
     const text = `${countText(sentinels)}: the quorum is larger than the number of Sentinels`;
-    return [failoverFailure('quorum-too-large', text, lowerQuorum(majority))];
+    return [failoverFailure('quorum-too-large', text, lowerQuorum(majority, scene))];
   }
   if (reachable < needed) {
     const failure = failoverFailure('no-majority', countText(sentinels), restore);
@@ -153,7 +157,8 @@ function explainDefeat(ballots, scene) {
     const text =
       `if the master's host ${fromText(scene.master).host} fails, ${ballots.length} of ${counted(all, 'Sentinel')} can vote, ` +
       `and a failover needs ${needed} (quorum ${quorum}, majority ${majority})`;
-    if (ballots.length >= majority) return [failoverFailure('quorum-too-large', text, lowerQuorum(majority))];
+    if (ballots.length >= majority)
+      return [failoverFailure('quorum-too-large', text, lowerQuorum(majority, scene))];
     const spread = 'Run at least three Sentinels, each on its own host.';
     return [failoverFailure('no-majority', text, reachable < all ? restore : spread)];
   }
@@ -208,7 +213,7 @@ function describeVictory(scene) {
   const findings = [ok('majority', countText(sentinels)), ...deniedVotes(scene, false)];
   if (quorum >= all && quorum > majority) {
     const text = `quorum ${quorum} with ${counted(all, 'Sentinel')}: if one of them fails, no failover is possible`;
-    findings.push(warning('quorum-too-large', text, lowerQuorum(majority)));
+    findings.push(warning('quorum-too-large', text, lowerQuorum(majority, scene)));
   }
   const cutOff = scene.monitoring.filter(({ quorumCheck }) => quorumCheck?.ok === false);
   return [...findings, ...cutOff.map((one) => cannotLead(one, one.quorumCheck?.message, false))];

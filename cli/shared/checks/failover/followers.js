@@ -13,6 +13,9 @@ const { aliasesOf, failsWithMaster } = require('./topology');
 /** @typedef {import('../../types').SentinelFacts} SentinelFacts */
 /** @typedef {import('./scene').Scene} Scene */
 
+/** Begins a subject in the list of unchecked conditions. */
+const CHAINED_REPLICA = 'the settings of the chained replica';
+
 /**
  * The other replicas, without the old master.
  * @typedef {object} Followers
@@ -62,7 +65,7 @@ function followersOf(successor, leader, scene) {
   const seen = replicasSeenBy(leader, scene) ?? [];
   const chained = scene.nodeAt(successor)?.followers ?? [];
   for (const address of chained.filter((one) => !scene.nodeAt(one)))
-    scene.unchecked.add(`the settings of the chained replica ${address}`);
+    scene.unchecked.add(`${CHAINED_REPLICA} ${address}`);
 
   /** @type {Map<string, string | undefined>} why each replica would not turn to the new master */
   const others = new Map(seen.map((one) => [one.address, whyNotRedirected(one, leader, scene)]));
@@ -104,4 +107,4 @@ function checkRejoining(successor, successors, scene) {
   });
 }
 
-module.exports = { checkRejoining, followersOf };
+module.exports = { CHAINED_REPLICA, checkRejoining, followersOf };

@@ -7,10 +7,9 @@
 // 4. Each possible leader selects a replica by its own view (selection.js).
 // 5. That replica accepts the promotion (role-change.js), gets its replicas (followers.js), and writes (writes.js).
 
-const { isIP } = require('node:net');
-const { fromText } = require('../../address');
-const { breaksFailover, kindOf, ok } = require('../../finding');
+const { breaksFailover, kindOf } = require('../../finding');
 const { isMasterAReplica } = require('../monitored-replica');
+const { assumptionsOf } = require('./assumptions');
 const { elect } = require('./election');
 const { checkRejoining, followersOf } = require('./followers');
 const { checkOtherRoleChanges, checkPromotion, checkRenamed } = require('./role-change');
@@ -46,40 +45,6 @@ const promote = (address, leader, scene) => [
   ...checkPromotion(scene.nodeAt(address), leader, scene),
   ...checkWrites(address, followersOf(address, leader, scene), scene)
 ];
-
-/** @param {SentinelFacts} sentinel */
-function usesNames({ resolvesNames, names, replicas = [], peers = [] }) {
-  const addresses = [String(names), ...[...replicas, ...peers].map(({ address }) => address)];
-  return resolvesNames || addresses.some((address) => !isIP(fromText(address).host));
-}
-
-/**
- * @param {Scene} scene
- * @returns {Finding[]} what the verdict assumes
- */
-function assumptionsOf({ isOnOneHost, isPlanned, monitoring, unchecked }) {
-  const findings = [];
-  if (isOnOneHost && !isPlanned) {
-    const text = "All Sentinels are on one host, so doctor assumes that only the master's process fails.";
-    findings.push(ok('failover-one-host', text));
-  }
-  if (monitoring.some(usesNames) && !isPlanned) {
-    const text =
-      "The Sentinels resolve host names, so doctor assumes that DNS replies at once, also for a dead host's name. " +
-      'A lookup blocks a Sentinel, and one that takes a second can prevent the failover.';
-    findings.push(ok('failover-host-names', text));
-  }
-  if (unchecked.size > 0) {
-    findings.push(
-      ok(
-        'failover-unchecked',
-        `Not checked, because doctor cannot read them: ${[...unchecked].join(', ')}. ` +
-          "To test a failover, run doctor --failover with an operator's credentials."
-      )
-    );
-  }
-  return findings;
-}
 
 /**
  * Several leaders usually meet the same fault.

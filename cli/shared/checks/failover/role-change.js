@@ -3,6 +3,7 @@
 // A Sentinel changes a node's role with one transaction (`sentinelSendSlaveOf`), which any of its commands can abort.
 
 const { advisory, afterwards, failoverFailure } = require('../../finding');
+const { nameArgument } = require('../commands');
 const { PERMISSIONS, deniedTo, rulesFor } = require('./denials');
 
 /** @typedef {import('../../types').Finding} Finding */
@@ -85,11 +86,11 @@ function checkRenamed({ facts, masterNode, monitoring }) {
       'commands-renamed',
       `${address} has renamed or disabled ${doubtful.join(', ')}: ` +
         'a failover works only if the Sentinels use the new names, which doctor cannot see',
-      'Each sentinel.conf needs "sentinel rename-command <name> COMMAND NEW-NAME" for each of them, ' +
+      `Each sentinel.conf needs "sentinel rename-command ${nameArgument(facts)} COMMAND NEW-NAME" for each of them, ` +
         'and all nodes need the same names. ' +
         'Test it with doctor --failover.'
     );
   });
 }
 
-module.exports = { checkOtherRoleChanges, checkPromotion, checkRenamed, roleChangeFailures };
+module.exports = { AUTH_PASS, checkOtherRoleChanges, checkPromotion, checkRenamed, roleChangeFailures };

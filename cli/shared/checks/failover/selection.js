@@ -4,7 +4,7 @@
 // number, and then with the highest offset. Offsets change, so each linked replica with that priority may be selected.
 
 const { advisory, consequenceIf, counted, failoverFailure, ok, warning } = require('../../finding');
-const { isAvailable, isFailoverNear, isLost, lacksInfo } = require('../../server-state');
+const { isAvailable, isLost, lacksInfo } = require('../../server-state');
 const { resetAdvice } = require('../connection-errors');
 const { DEMOTION_ADVICE } = require('../failover-outlook');
 const { failsWithMaster, isForeign, isUnfit } = require('./topology');
@@ -103,7 +103,7 @@ function obstacleOf(replica, { master }, scene) {
     );
   }
   if (!isAvailable(replica))
-    return because('is down', `Start the replica. ${resetAdvice('it', isFailoverNear(scene.monitoring))}`);
+    return because('is down', `Start the replica. ${resetAdvice(scene.facts.sentinels)}`);
   if (lacksInfo(replica)) {
     const remedy = "Allow INFO for the Sentinels' user, and do not rename it.";
     return because("does not reply to the Sentinels' INFO", remedy);

@@ -6,6 +6,7 @@
 const { fromText } = require('../../address');
 const { advisory, failoverFailure, warning } = require('../../finding');
 const { isAvailable, isSameProcess } = require('../../server-state');
+const { resetCommand } = require('../commands');
 
 /** @typedef {import('../../types').Finding} Finding */
 /** @typedef {import('../../types').NodeFacts} NodeFacts */
@@ -95,7 +96,7 @@ function checkAliases(address, successors, scene) {
     (isFatal ? failoverFailure : advisory)(
       'node-listed-twice',
       `the Sentinels list one process as ${all.join(' and ')}: ${outcome} its own replica`,
-      `To remove the duplicate, run SENTINEL RESET ${scene.facts.configuration.masterName} on each Sentinel, ` +
+      `To remove the duplicate, run ${resetCommand(scene.facts)} on each Sentinel, ` +
         'one after the other, while the master is up. ' +
         'To avoid it, "sentinel monitor" must name the address that the node announces as a replica. ' +
         'If you change replica-announce-ip for that, run CLIENT KILL TYPE replica on the master before the reset.'
@@ -119,7 +120,7 @@ function checkHistory(node, successors, scene) {
       `${node.address} replicates from ${node.follows}, which has other data than the master ${scene.master}: ` +
         "if the Sentinels promote it, its data replaces all of the apps' data",
       `If it belongs to this deployment, run REPLICAOF ${host} ${port} and CONFIG REWRITE on it. ` +
-        `Otherwise run SENTINEL RESET ${scene.facts.configuration.masterName} on each Sentinel, ` +
+        `Otherwise run ${resetCommand(scene.facts)} on each Sentinel, ` +
         'before they take it from its master.'
     )
   ];

@@ -1,0 +1,72 @@
+'use strict';
+
+const { MAX_LAG_BYTES, MAX_LAG_SECONDS } = require('../../../shared/server-state');
+const { doubtful, faulty, healthy } = require('./row');
+
+/** @typedef {import('../../../shared/types').Facts} Facts */
+/** @typedef {import('../../../shared/types').NodeFacts} NodeFacts */
+/** @typedef {import('./row').State} State */
+
+/** The units of a duration, with their length in seconds. */
+const UNITS = /** @type {const} */ ([
+  ['d', 86_400],
+  ['h', 3600],
+  ['min', 60]
+]);
+
+/** @param {number} seconds */
+function durationText(seconds) {
+  const [unit, length] = UNITS.find(([, length]) => seconds >= 2 * length) ?? ['s', 1];
+  return `${Math.floor(seconds / length)} ${unit}`;
+}
+
+/**
+ * @param {NodeFacts} replica whose link is up
+ * @param {NodeFacts | undefined} master
+ * @returns {State}
+ */
+function lagState(replica, master) {
+  const entry = master?.replicas?.find(({ address }) => address === replica.address);
+  if (entry && entry.state !== 'online') return doubtful('syncing');
+
+  // The acknowledged offset is up to a second old, and the replica's own one was read at another moment than the
+  // master's. The replica has reached both, so the higher one counts, and a small difference means nothing.
+  const own = replica.replicationId === master?.replicationId ? (replica.offset ?? 0) : 0;
+  const bytes = Number(master?.offset) - Math.max(Number(entry?.offset), own);
+  const seconds = Number(entry?.lag);
+
+  if (seconds > MAX_LAG_SECONDS) return doubtful(`lags ${durationText(seconds)} behind`);
+  if (bytes > MAX_LAG_BYTES) return doubtful(`lags ${Math.round(bytes / 2 ** 20)} MB behind`);
+  return Number.isNaN(bytes + seconds) ? doubtful('link up, lag unknown') : healthy('in sync');
+}
+
+/**
+ * @param {NodeFacts} replica that has replied
+ * @param {NodeFacts | undefined} master the node that it should follow
+ * @param {Facts} facts
+ * @returns {State}
+ */
+function replicaState(replica, master, { sentinels }) {
+  const { address, follows, link, syncing } = replica;
+  const [latestView] = sentinels
+    .flatMap(({ replicas = [] }) => replicas.filter((one) => one.address === address && !one.isUnidentified))
+    .sort((a, b) => (a.infoAge ?? 0) - (b.infoAge ?? 0));
+  const isLinkDown = link ? link !== 'up' : latestView?.link === 'err';
+
+  // The replica may know its master by another address than the Sentinels do.
+  const isListed =
+    master?.followers?.includes(address) || master?.replicas?.some((one) => one.address === address);
+  if (follows && (replica === master || (follows !== master?.address && !isListed))) {
+    const remark = syncing ? ', syncing' : ', link down';
+    return faulty(`follows ${follows}${isLinkDown ? remark : ''}`);
+  }
+
+  if (syncing) return doubtful('syncing');
+  if (isLinkDown) {
+    const seconds = (latestView?.linkDownFor ?? 0) / 1000;
+    return faulty(seconds >= 1 ? `link down for ${durationText(seconds)}` : 'link down');
+  }
+  return link ? lagState(replica, master) : doubtful('unknown');
+}
+
+module.exports = { replicaState };
