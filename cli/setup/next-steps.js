@@ -33,7 +33,7 @@ const newDeploymentSteps = (ports) => [
   ['On this host, and on each host with apps:', `sudo install -D -m 644 ca.crt ${CA_FILE}`],
   [
     'After twenty seconds, check the deployment, and try a failover:',
-    DOCTOR,
+    `(${AS_OPERATOR} doctor)`,
     `(${AS_OPERATOR} doctor --failover)`
   ],
   ['Give each app the variables of app.env.'],
