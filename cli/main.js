@@ -2,7 +2,7 @@
 
 const { parseArgs } = require('node:util');
 const { version } = require('../package.json');
-const { CommandLineError } = require('./shared/command-line-error');
+const { CommandLineError } = require('./terminal/command-line-error');
 const { write } = require('./terminal/say');
 const { escapeControlChars } = require('../lib/escape-control-chars');
 

@@ -2,7 +2,7 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
-const { exitCode, runChecks, verdict } = require('../../cli/shared/checks');
+const { exitCode, runChecks, verdict } = require('../../cli/checks');
 const { checkPlannedFailover } = require('../../cli/doctor/failover-findings');
 const { toText } = require('../../cli/doctor/report');
 const { coloursFor } = require('../../cli/terminal/colours');

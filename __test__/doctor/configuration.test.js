@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const { readConfiguration } = require('../../cli/shared/configuration');
+const { readConfiguration } = require('../../cli/connection/configuration');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { VARIABLES } = require('../../lib/helpers/variables');
 

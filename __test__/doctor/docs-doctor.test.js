@@ -4,8 +4,8 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const { DOCTOR_AS_OPERATOR } = require('../../cli/shared/checks/commands');
-const { FINDINGS } = require('../../cli/shared/finding-table');
+const { DOCTOR_AS_OPERATOR } = require('../../cli/checks/commands');
+const { FINDINGS } = require('../../cli/checks/finding-table');
 const { healthyFacts } = require('../support/doctor-facts');
 const { documentedReport, reportOn, stopServer } = require('./reports');
 
@@ -21,9 +21,9 @@ const all = (text, pattern) => [...new Set([...text.matchAll(pattern)].map(([, i
 describe('docs/doctor.md', () => {
   const sources = [
     ...fs
-      .readdirSync(path.join(ROOT, 'cli/shared/checks'), { recursive: true })
+      .readdirSync(path.join(ROOT, 'cli/checks'), { recursive: true })
       .filter((name) => name.endsWith('.js'))
-      .map((name) => read('cli/shared/checks', name)),
+      .map((name) => read('cli/checks', name)),
     read('cli/doctor/failover-findings.js')
   ];
   const source = sources.join('\n');

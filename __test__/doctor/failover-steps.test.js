@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { toText } = require('../../cli/doctor/report');
-const { exitCode, runChecks, verdict } = require('../../cli/shared/checks');
+const { exitCode, runChecks, verdict } = require('../../cli/checks');
 const { coloursFor } = require('../../cli/terminal/colours');
 const { healthyFacts } = require('../support/doctor-facts');
 const { inOneLine } = require('../support/run-command');

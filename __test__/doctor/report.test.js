@@ -5,8 +5,8 @@
 const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
 const { describe, it } = require('node:test');
-const { runChecks } = require('../../cli/shared/checks');
-const { DOCTOR_AS_OPERATOR, resetCommand } = require('../../cli/shared/checks/commands');
+const { runChecks } = require('../../cli/checks');
+const { DOCTOR_AS_OPERATOR, resetCommand } = require('../../cli/checks/commands');
 const { healthyFacts } = require('../support/doctor-facts');
 const { NODE_CASES } = require('../support/doctor-node-cases');
 const { SENTINEL_CASES } = require('../support/doctor-sentinel-cases');

@@ -5,7 +5,7 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { toText } = require('../../cli/doctor/report');
-const { runChecks, verdict } = require('../../cli/shared/checks');
+const { runChecks, verdict } = require('../../cli/checks');
 const { coloursFor } = require('../../cli/terminal/colours');
 
 function reportOn(facts, { verbose, isTTY } = {}) {

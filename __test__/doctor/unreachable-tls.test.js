@@ -3,8 +3,8 @@
 const assert = require('node:assert/strict');
 const net = require('node:net');
 const { it } = require('node:test');
-const { checkTls } = require('../../cli/shared/checks/tls');
-const { collectTls } = require('../../cli/shared/collect/tls');
+const { checkTls } = require('../../cli/checks/tls');
+const { collectTls } = require('../../cli/facts/tls');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
 it('doctor does not blame TLS for a node that drops connection attempts', async (t) => {

@@ -3,7 +3,7 @@
 
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
-const { connectNow } = require('../../cli/shared/dial');
+const { connectNow } = require('../../cli/connection/dial');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');

@@ -1,7 +1,7 @@
 'use strict';
 
-const { collect } = require('../../cli/shared/collect');
-const { exitCode, runChecks, verdict } = require('../../cli/shared/checks');
+const { collect } = require('../../cli/facts');
+const { exitCode, runChecks, verdict } = require('../../cli/checks');
 
 /**
  * Runs doctor's checks in this process, which is much faster than starting the command.

@@ -3,11 +3,11 @@
 // operator.env replaces the apps' credentials with the operator's. Doctor still has to test the apps' user.
 
 const { fromText } = require('../shared/address');
-const { withAppCredentials } = require('../shared/env-files');
-const { collect } = require('../shared/collect');
-const { tryCommandsOf } = require('../shared/collect/command-test');
-const { readConfiguration } = require('../shared/configuration');
-const { dial, nodeAccess } = require('../shared/dial');
+const { withAppCredentials } = require('../connection/env-files');
+const { collect } = require('../facts');
+const { tryCommandsOf } = require('../facts/command-test');
+const { readConfiguration } = require('../connection/configuration');
+const { dial, nodeAccess } = require('../connection/dial');
 
 /** These names come from the templates in docs/operations. */
 const OPERATOR = 'operator';

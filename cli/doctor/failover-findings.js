@@ -2,8 +2,8 @@
 
 const { UNPAUSED_FAILOVER_COST } = require('../failover/messages');
 const { DOCS } = require('../shared/docs');
-const { appFailure, failoverFailure, ok, warning } = require('../shared/finding');
-const { rounded } = require('../shared/checks/connection-errors');
+const { appFailure, failoverFailure, ok, warning } = require('../checks/finding');
+const { rounded } = require('../checks/connection-errors');
 
 /** @typedef {import('../shared/types').Finding} Finding */
 /** @typedef {import('../shared/types').FailoverFacts} FailoverFacts */

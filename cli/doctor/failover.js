@@ -2,14 +2,14 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../../lib/client/redis');
-const { CommandLineError } = require('../shared/command-line-error');
+const { CommandLineError } = require('../terminal/command-line-error');
 const { execute, prepare, deferSignals } = require('../failover/run');
 const { describePlan, describeRefusal, createStepLog } = require('../failover/messages');
 const { confirmed } = require('../terminal/ask');
 const { coloursFor } = require('../terminal/colours');
 const { say, sayJson, write } = require('../terminal/say');
 const { whileWriting } = require('./test-writer');
-const { exitCode } = require('../shared/checks');
+const { exitCode } = require('../checks');
 const { checkPlannedFailover } = require('./failover-findings');
 const { linesOf } = require('./report');
 const { worstFirst } = require('./report/order');

@@ -4,9 +4,9 @@
 
 const fs = require('node:fs');
 const { fromText, isLoopback, toText, translated } = require('../shared/address');
-const { dial } = require('../shared/dial');
-const { addressesOf, connectionsOfProcess } = require('../shared/local-sockets');
-const { TLS_ABOVE } = require('../shared/migration');
+const { dial } = require('../connection/dial');
+const { addressesOf, connectionsOfProcess } = require('../connection/local-sockets');
+const { TLS_ABOVE } = require('../facts/migration-progress');
 const {
   commandLineOf,
   commandNameOf,
@@ -16,7 +16,7 @@ const {
   readProcLink,
   sharesNamespace
 } = require('../shared/processes');
-const { roleIn } = require('../shared/replies');
+const { roleIn } = require('../connection/replies');
 const { locate } = require('./running-app/file-system');
 
 /** @typedef {import('../shared/types').Address} Address */

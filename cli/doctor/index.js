@@ -1,12 +1,12 @@
 'use strict';
 
-const { CommandLineError } = require('../shared/command-line-error');
+const { CommandLineError } = require('../terminal/command-line-error');
 const { coloursFor } = require('../terminal/colours');
 const { startProgress } = require('../terminal/progress');
 const { sayJson, write } = require('../terminal/say');
-const { collect } = require('../shared/collect');
+const { collect } = require('../facts');
 const { collectForApps } = require('./app-user');
-const { exitCode, runChecks, verdict } = require('../shared/checks');
+const { exitCode, runChecks, verdict } = require('../checks');
 const { findFixedAddressClients, isProxyExamined } = require('./fixed-address-clients');
 const { findOutdatedPm2Apps } = require('./pm2');
 const { adoptProcessEnv, inspectApp } = require('./running-app');

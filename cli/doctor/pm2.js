@@ -5,7 +5,7 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { serversIn } = require('../shared/configuration');
+const { serversIn } = require('../connection/configuration');
 const { ifReadable, parentOf, processIds, sharesNamespace } = require('../shared/processes');
 const { locate } = require('./running-app/file-system');
 const {

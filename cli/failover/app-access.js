@@ -3,21 +3,21 @@
 // Checks that the clients of the current master can also use each replica that may be promoted.
 
 const { fromText } = require('../shared/address');
-const { readUser } = require('../shared/collect/acl');
-const { tryCommandsOf } = require('../shared/collect/command-test');
-const { readConfiguration } = require('../shared/configuration');
-const { dial, nodeAccess } = require('../shared/dial');
-const { withAppCredentials } = require('../shared/env-files');
-const { connectionsOf } = require('../shared/migration');
+const { readUser } = require('../facts/acl');
+const { tryCommandsOf } = require('../facts/command-test');
+const { readConfiguration } = require('../connection/configuration');
+const { dial, nodeAccess } = require('../connection/dial');
+const { withAppCredentials } = require('../connection/env-files');
+const { connectionsOf } = require('../facts/migration-progress');
 
-/** @typedef {import('../shared/instance').Instance} Instance */
+/** @typedef {import('../connection/instance').Instance} Instance */
 
 /** The apps' user in docs/operations. It is checked even if no app is connected. */
 const APP_USER = 'app';
 
 /**
  * `denied` lists what jambonz needs and the user may not use. It is unknown before Redis 7.0.
- * @typedef {import('../shared/collect/acl').AclUser & {denied?: string[]}} AclUser
+ * @typedef {import('../facts/acl').AclUser & {denied?: string[]}} AclUser
  */
 
 /**

@@ -1,10 +1,10 @@
 'use strict';
 
-const { CommandLineError } = require('../shared/command-line-error');
+const { CommandLineError } = require('../terminal/command-line-error');
 const { splitAddress } = require('../../lib/options/environment/address');
 const { fromText, toText } = require('../shared/address');
-const { collect } = require('../shared/collect');
-const { runChecks } = require('../shared/checks');
+const { collect } = require('../facts');
+const { runChecks } = require('../checks');
 const { confirmed } = require('../terminal/ask');
 const { startProgress } = require('../terminal/progress');
 const { say, sayJson } = require('../terminal/say');

@@ -3,12 +3,12 @@
 // The Sentinel that leads a planned failover. After a stall of two seconds, a Sentinel is in TILT mode for 30 seconds.
 // It then accepts SENTINEL FAILOVER, but takes the next step only when that mode ends.
 
-const { roleOf, tryCall } = require('../shared/instance');
+const { roleOf, tryCall } = require('../connection/instance');
 const { toText } = require('../shared/address');
-const { parseInfo, toObject } = require('../shared/replies');
+const { parseInfo, toObject } = require('../connection/replies');
 
 /** @typedef {import('./topology').Topology} Topology */
-/** @typedef {import('../shared/instance').Instance} Instance */
+/** @typedef {import('../connection/instance').Instance} Instance */
 
 /**
  * @param {Instance} sentinel

@@ -1,6 +1,6 @@
 'use strict';
 
-const { call, tryCall } = require('../shared/instance');
+const { call, tryCall } = require('../connection/instance');
 
 /** How long writes stay paused if this process dies. It allows for a late renewal on a busy machine. */
 const PAUSE_MS = 3000;
@@ -26,7 +26,7 @@ class Pause {
   #startedAt = 0;
   #expiresAt = Infinity;
 
-  /** @param {import('../shared/instance').Instance} node */
+  /** @param {import('../connection/instance').Instance} node */
   constructor(node) {
     this.#node = node;
   }

@@ -4,16 +4,16 @@
 
 const { randomUUID } = require('node:crypto');
 const { fromText } = require('../shared/address');
-const { playFailover } = require('../shared/checks/failover');
-const { failoverOutlook } = require('../shared/checks/failover-outlook');
-const { replicationOf, roleOf } = require('../shared/instance');
+const { playFailover } = require('../checks/failover');
+const { failoverOutlook } = require('../checks/failover-outlook');
+const { replicationOf, roleOf } = require('../connection/instance');
 const { until } = require('../shared/until');
 const { appAccessProblems } = require('./app-access');
 
 /** @typedef {import('../shared/types').Facts} Facts */
 /** @typedef {import('../shared/types').Finding} Finding */
 /** @typedef {import('./topology').Topology} Topology */
-/** @typedef {import('../shared/instance').Instance} Instance */
+/** @typedef {import('../connection/instance').Instance} Instance */
 
 /** A replica is promoted about 150 ms after it was selected, and must have all data by then. */
 const CATCH_UP_TIMEOUT_MS = 100;

@@ -5,16 +5,16 @@
 const { spawn } = require('node:child_process');
 const { once } = require('node:events');
 const { json } = require('node:stream/consumers');
-const { readConfiguration } = require('../shared/configuration');
-const { toObject } = require('../shared/replies');
-const { nodeAccess } = require('../shared/dial');
-const { connect, replicasAt, tryCall } = require('../shared/instance');
+const { readConfiguration } = require('../connection/configuration');
+const { toObject } = require('../connection/replies');
+const { nodeAccess } = require('../connection/dial');
+const { connect, replicasAt, tryCall } = require('../connection/instance');
 const { until } = require('../shared/until');
 const { possibleLeaders } = require('./leader');
 const { INTERRUPTED } = require('./messages');
 
 /** @typedef {import('./topology').Topology} Topology */
-/** @typedef {import('../shared/instance').Instance} Instance */
+/** @typedef {import('../connection/instance').Instance} Instance */
 
 /** Sentinels read the priorities of replicas every ten seconds. */
 const REFRESH_TIMEOUT_MS = 15_000;

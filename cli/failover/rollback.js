@@ -1,12 +1,12 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { demote, roleOf } = require('../shared/instance');
+const { demote, roleOf } = require('../connection/instance');
 const { until } = require('../shared/until');
 const { cancelIfInTilt } = require('./leader');
 
 /** @typedef {import('./topology').Topology} Topology */
-/** @typedef {import('../shared/instance').Instance} Instance */
+/** @typedef {import('../connection/instance').Instance} Instance */
 /** @typedef {import('./pause').Pause} Pause */
 
 const POLL_INTERVAL_MS = 50;

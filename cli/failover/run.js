@@ -2,7 +2,7 @@
 
 const { switchOver } = require('./switchover');
 const { unavailableCommands, blockingFindings, readinessProblems, planOf } = require('./preflight');
-const { roleOf } = require('../shared/instance');
+const { roleOf } = require('../connection/instance');
 const { possibleLeaders, unfinishedFailover } = require('./leader');
 const { waitForBestStart } = require('./timing');
 const { Topology } = require('./topology');
@@ -11,7 +11,7 @@ const { until } = require('../shared/until');
 
 /** @typedef {import('../shared/types').Facts} Facts */
 /** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('../shared/instance').Instance} Instance */
+/** @typedef {import('../connection/instance').Instance} Instance */
 
 /**
  * How writes are protected. These values appear in the JSON output of `doctor --failover`.

@@ -1,14 +1,14 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { demote, replicationOf, roleOf } = require('../shared/instance');
+const { demote, replicationOf, roleOf } = require('../connection/instance');
 const { until } = require('../shared/until');
 const { Pause } = require('./pause');
 const { laggingReplicas } = require('./preflight');
 const { rollBack, selectedReplica } = require('./rollback');
 
 /** @typedef {import('./topology').Topology} Topology */
-/** @typedef {import('../shared/instance').Instance} Instance */
+/** @typedef {import('../connection/instance').Instance} Instance */
 
 /** A Sentinel starts the failover at the next tick of its timer, which fires every 100 ms. */
 const SELECTION_TIMEOUT_MS = 2000;

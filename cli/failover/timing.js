@@ -3,12 +3,12 @@
 // Chooses when to start a failover so that writes are paused for the shortest time.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { replicasAt } = require('../shared/instance');
-const { isLost } = require('../shared/server-state');
+const { replicasAt } = require('../connection/instance');
+const { isLost } = require('../facts/server-state');
 const { possibleLeaders } = require('./leader');
 const { INTERRUPTED } = require('./messages');
 
-/** @typedef {import('../shared/instance').Instance} Instance */
+/** @typedef {import('../connection/instance').Instance} Instance */
 
 /** A Sentinel sends INFO to replicas every ten seconds, and every second during a failover. */
 const INFO_PERIOD_MS = 10_000;

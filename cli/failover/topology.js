@@ -1,11 +1,11 @@
 'use strict';
 
 const { toText } = require('../shared/address');
-const { nodeAccess, sentinelAccess } = require('../shared/dial');
-const { connect, tryCall } = require('../shared/instance');
-const { addressOf, toObject } = require('../shared/replies');
+const { nodeAccess, sentinelAccess } = require('../connection/dial');
+const { connect, tryCall } = require('../connection/instance');
+const { addressOf, toObject } = require('../connection/replies');
 
-/** @typedef {import('../shared/instance').Instance} Instance */
+/** @typedef {import('../connection/instance').Instance} Instance */
 
 /**
  * What the Sentinels have published about the failover.

@@ -1,9 +1,9 @@
 'use strict';
 
-const { CommandLineError } = require('../shared/command-line-error');
-const { Deployment } = require('../shared/deployment');
-const { PAGE } = require('../shared/migration');
-const { refuseOutdatedFolder } = require('../shared/outdated-folder');
+const { CommandLineError } = require('../terminal/command-line-error');
+const { Deployment } = require('../deployment/servers');
+const { PAGE } = require('../facts/migration-progress');
+const { refuseOutdatedFolder } = require('../deployment/outdated-folder');
 const { say } = require('../terminal/say');
 const { addUsers, checkOldIsUnused, forget, lock, removeUsers, setTlsOnly, unlock } = require('./migration');
 const { addPasswords, removeOldPasswords } = require('./passwords');

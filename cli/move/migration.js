@@ -4,9 +4,9 @@
 // be repeated. Its result is the message for the operator.
 
 const { toText } = require('../shared/address');
-const { Refusal } = require('../shared/deployment');
-const { MASTER_NAME } = require('../shared/deployment-folder');
-const { replicationOf, roleOf } = require('../shared/instance');
+const { Refusal } = require('../deployment/servers');
+const { MASTER_NAME } = require('../deployment/folder');
+const { replicationOf, roleOf } = require('../connection/instance');
 const {
   KEY,
   USERS,
@@ -15,7 +15,7 @@ const {
   hasOldLogin,
   isPlainApp,
   whoIs
-} = require('../shared/migration');
+} = require('../facts/migration-progress');
 const { until } = require('../shared/until');
 const { say } = require('../terminal/say');
 const {
@@ -28,8 +28,8 @@ const {
   waitUntilLostReplicasAreDropped
 } = require('./servers');
 
-/** @typedef {import('../shared/deployment').Deployment} Deployment */
-/** @typedef {import('../shared/deployment').Instance} Instance */
+/** @typedef {import('../deployment/servers').Deployment} Deployment */
+/** @typedef {import('../deployment/servers').Instance} Instance */
 /** @typedef {(deployment: Deployment) => Promise<string>} Step */
 
 /** After a failover, a client may still be asking the old master about its last commands. */

@@ -4,8 +4,8 @@
 // connection has used. So one server accepts only the new password for a moment, and the apps have to log in again.
 
 const { fromText } = require('../shared/address');
-const { connectionsOf, whoIs } = require('../shared/migration');
-const { instancesIn, parseFields } = require('../shared/replies');
+const { connectionsOf, whoIs } = require('../facts/migration-progress');
+const { instancesIn, parseFields } = require('../connection/replies');
 const { until } = require('../shared/until');
 const { passwordHashesOf, refuseIf } = require('./servers');
 
@@ -14,8 +14,8 @@ const { passwordHashesOf, refuseIf } = require('./servers');
  * @property {string} password the new password of `app`
  * @property {string[]} users all that have this password, such as `default` on the Sentinels of a migration
  */
-/** @typedef {import('../shared/deployment').Instance & AppLogin} Instance */
-/** @typedef {import('../shared/migration').Connection} Connection */
+/** @typedef {import('../deployment/servers').Instance & AppLogin} Instance */
+/** @typedef {import('../facts/migration-progress').Connection} Connection */
 
 const RECONNECT_TIMEOUT_MS = 3000;
 /** In this time every proxy logs in to a Sentinel, a rejected client tries again, and a short-lived connection ends. */
@@ -166,7 +166,7 @@ async function findTestedConnections(nodes, subscribers) {
 }
 
 /**
- * @param {import('../shared/deployment').Instance} instance
+ * @param {import('../deployment/servers').Instance} instance
  * @param {Record<string, string>} passwords the new ones, by user
  * @returns {Instance}
  */
@@ -178,8 +178,8 @@ const withAppLogin = (instance, passwords) => ({
 
 /**
  * Refuses unless every connected app and proxy logs in with the new passwords.
- * @param {import('../shared/deployment').Instance[]} dataNodes
- * @param {import('../shared/deployment').Instance[]} sentinels
+ * @param {import('../deployment/servers').Instance[]} dataNodes
+ * @param {import('../deployment/servers').Instance[]} sentinels
  * @param {Record<'onNodes' | 'onSentinels', Record<string, string>>} passwords the new ones, by user
  */
 async function refuseOldLogins(dataNodes, sentinels, { onNodes, onSentinels }) {

@@ -4,7 +4,7 @@
 
 const { randomBytes } = require('node:crypto');
 const fs = require('node:fs');
-const { Refusal } = require('../shared/deployment');
+const { Refusal } = require('../deployment/servers');
 const {
   INSTALL_PENDING_FILE,
   MASTER_NAME,
@@ -13,16 +13,16 @@ const {
   editFile,
   readFile,
   writeFiles
-} = require('../shared/deployment-folder');
-const { KEY, USERS, connectionsOf, whoIs } = require('../shared/migration');
-const { hashRuleOf } = require('../shared/redis-conf');
+} = require('../deployment/folder');
+const { KEY, USERS, connectionsOf, whoIs } = require('../facts/migration-progress');
+const { hashRuleOf } = require('../deployment/redis-conf');
 const { refuseOldLogins } = require('./old-logins');
 const { configure, masterOf, passwordHashesOf, refuseIf } = require('./servers');
 
-/** @typedef {import('../shared/deployment').Deployment} Deployment */
-/** @typedef {import('../shared/deployment').Instance} Instance */
-/** @typedef {import('../shared/deployment-folder').DeploymentFolder} DeploymentFolder */
-/** @typedef {import('../shared/deployment-folder').Rotation} Rotation */
+/** @typedef {import('../deployment/servers').Deployment} Deployment */
+/** @typedef {import('../deployment/servers').Instance} Instance */
+/** @typedef {import('../deployment/folder').DeploymentFolder} DeploymentFolder */
+/** @typedef {import('../deployment/folder').Rotation} Rotation */
 
 /** The users that `setup` creates. */
 const OWN_USERS = { redis: USERS, sentinel: ['app', 'peer', 'operator'] };

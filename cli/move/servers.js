@@ -3,14 +3,14 @@
 // Checks and changes that several steps have in common.
 
 const { toText } = require('../shared/address');
-const { Refusal } = require('../shared/deployment');
-const { MASTER_NAME } = require('../shared/deployment-folder');
-const { replicationOf, roleOf } = require('../shared/instance');
-const { addressOf, instancesIn, parseFields, toObject } = require('../shared/replies');
+const { Refusal } = require('../deployment/servers');
+const { MASTER_NAME } = require('../deployment/folder');
+const { replicationOf, roleOf } = require('../connection/instance');
+const { addressOf, instancesIn, parseFields, toObject } = require('../connection/replies');
 const { until } = require('../shared/until');
 const { say } = require('../terminal/say');
 
-/** @typedef {import('../shared/deployment').Instance} Instance */
+/** @typedef {import('../deployment/servers').Instance} Instance */
 
 /** A Sentinel asks the master for its replicas every ten seconds, and then asks those for their state. */
 const DISCOVERY_TIMEOUT_MS = 30_000;
@@ -109,7 +109,7 @@ async function waitUntilLostReplicasAreDropped(master) {
 /**
  * Waits until a Sentinel has discovered all other Sentinels and all nodes.
  * @param {Instance} sentinel
- * @param {import('../shared/deployment-folder').DeploymentFolder} folder
+ * @param {import('../deployment/folder').DeploymentFolder} folder
  * @param {{allowsFailover: boolean}} expected whether the replicas must have a priority above 0, or of 0
  */
 async function waitForDiscovery({ address, client }, { servers, tlsOffset }, { allowsFailover }) {

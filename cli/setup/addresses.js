@@ -3,11 +3,11 @@
 const { isIP } = require('node:net');
 const { splitAddress } = require('../../lib/options/environment/address');
 const { isLoopback, toText } = require('../shared/address');
-const { CommandLineError } = require('../shared/command-line-error');
-const { TLS_ABOVE } = require('../shared/migration');
+const { CommandLineError } = require('../terminal/command-line-error');
+const { TLS_ABOVE } = require('../facts/migration-progress');
 
 /** @typedef {import('../shared/types').Address} Address */
-/** @typedef {import('../shared/deployment-folder').Server} Server */
+/** @typedef {import('../deployment/folder').Server} Server */
 
 const DEFAULT_PORT = 6379;
 const SENTINEL_PORT_OFFSET = 20_000;

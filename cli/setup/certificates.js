@@ -6,7 +6,7 @@ const fs = require('node:fs');
 const { isIP } = require('node:net');
 const os = require('node:os');
 const path = require('node:path');
-const { CommandLineError } = require('../shared/command-line-error');
+const { CommandLineError } = require('../terminal/command-line-error');
 
 /** @typedef {{key: string, crt: string}} KeyPair a private key and its certificate, as PEM */
 
@@ -60,9 +60,9 @@ const createCa = () =>
   );
 
 /**
- * @param {import('../shared/deployment-folder').Server} server
+ * @param {import('../deployment/folder').Server} server
  * @param {KeyPair} ca
- * @returns {import('../shared/deployment-folder').Files} a new key and certificate for its node and Sentinel
+ * @returns {import('../deployment/folder').Files} a new key and certificate for its node and Sentinel
  */
 function certificateFiles({ host, folder }, ca) {
   const extensions = `authorityKeyIdentifier=keyid\nsubjectAltName=${isIP(host) ? 'IP' : 'DNS'}:${host}`;

@@ -4,15 +4,15 @@
 
 const { isIP, isIPv6 } = require('node:net');
 const { toText } = require('../shared/address');
-const { MASTER_NAME, confPath, setLines } = require('../shared/deployment-folder');
-const { TLS_ABOVE } = require('../shared/migration');
+const { MASTER_NAME, confPath, setLines } = require('../deployment/folder');
+const { TLS_ABOVE } = require('../facts/migration-progress');
 const { certificateFiles, createCa } = require('./certificates');
 const { INSTALL_FOLDER, generatedFiles, withInstalledPaths } = require('./generated-files');
 const { template, withNewPasswords } = require('./template');
 
-/** @typedef {import('../shared/deployment-folder').Files} Files */
-/** @typedef {import('../shared/deployment-folder').Server} Server */
-/** @typedef {{servers: Server[], old?: import('../shared/old-redis').Old, compose?: boolean, memory?: string}} Request */
+/** @typedef {import('../deployment/folder').Files} Files */
+/** @typedef {import('../deployment/folder').Server} Server */
+/** @typedef {{servers: Server[], old?: import('../deployment/old-redis').Old, compose?: boolean, memory?: string}} Request */
 
 const CA_FILE = `${INSTALL_FOLDER}/ca.crt`;
 

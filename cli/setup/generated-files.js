@@ -2,17 +2,17 @@
 
 // The files that `setup --update` overwrites: scripts, systemd units, the proxy, and the copies of ca.crt.
 
-const { setLines } = require('../shared/deployment-folder');
-const { TLS_ABOVE } = require('../shared/migration');
+const { setLines } = require('../deployment/folder');
+const { TLS_ABOVE } = require('../facts/migration-progress');
 const { template } = require('./template');
 
-/** @typedef {import('../shared/deployment-folder').Files} Files */
-/** @typedef {import('../shared/deployment-folder').Server} Server */
+/** @typedef {import('../deployment/folder').Files} Files */
+/** @typedef {import('../deployment/folder').Server} Server */
 
 /**
  * @typedef {object} Layout
  * @property {Server[]} servers
- * @property {import('../shared/old-redis').Old} [old]
+ * @property {import('../deployment/old-redis').Old} [old]
  * @property {boolean} [compose]
  * @property {string} flavour `redis` or `valkey`
  * @property {string} [version] the version that new servers must have

@@ -3,10 +3,10 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { toText } = require('../shared/address');
-const { CommandLineError } = require('../shared/command-line-error');
-const { setVariables } = require('../shared/configuration');
-const { writeFiles } = require('../shared/deployment-folder');
-const { describeOld, oldOptions } = require('../shared/old-redis');
+const { CommandLineError } = require('../terminal/command-line-error');
+const { setVariables } = require('../connection/configuration');
+const { writeFiles } = require('../deployment/folder');
+const { describeOld, oldOptions } = require('../deployment/old-redis');
 const { say } = require('../terminal/say');
 const { oldAddressOf, serversOf } = require('./addresses');
 const { filesOf } = require('./files');

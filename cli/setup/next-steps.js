@@ -3,7 +3,7 @@
 const path = require('node:path');
 const { toText } = require('../shared/address');
 const { DOCS } = require('../shared/docs');
-const { PAGE } = require('../shared/migration');
+const { PAGE } = require('../facts/migration-progress');
 const { say, sayAsIs, write } = require('../terminal/say');
 const { portsOf } = require('./addresses');
 const { CA_FILE } = require('./files');

@@ -3,7 +3,7 @@
 // The compose.yaml of earlier builds restarts a crashed node at once, which erases its recent writes.
 
 const fs = require('node:fs');
-const { readFile, writeFiles } = require('../shared/deployment-folder');
+const { readFile, writeFiles } = require('../deployment/folder');
 const { startOfService } = require('./compose-file');
 const { template } = require('./template');
 
@@ -53,7 +53,7 @@ function addToFile(file) {
 
 /**
  * Adds the delay to each compose.yaml that an operator has not edited.
- * @param {import('../shared/deployment-folder').Server[]} servers
+ * @param {import('../deployment/folder').Server[]} servers
  * @returns {{file: string, missingLines?: string}[]} the files that had no delay; edited ones still lack these lines
  */
 const addRestartDelay = (servers) =>

@@ -6,7 +6,7 @@ const { X509Certificate, createPrivateKey } = require('node:crypto');
 const fs = require('node:fs');
 const { isIP } = require('node:net');
 const { toText } = require('../shared/address');
-const { Deployment, Refusal } = require('../shared/deployment');
+const { Deployment, Refusal } = require('../deployment/servers');
 const {
   INSTALL_PENDING_FILE,
   confPath,
@@ -15,8 +15,8 @@ const {
   readFile,
   setLines,
   writeFiles
-} = require('../shared/deployment-folder');
-const { refuseOutdatedFolder } = require('../shared/outdated-folder');
+} = require('../deployment/folder');
+const { refuseOutdatedFolder } = require('../deployment/outdated-folder');
 const { say, sayAsIs } = require('../terminal/say');
 const { addressOf } = require('./addresses');
 const { SERVER_DAYS, certificateFiles, createCa } = require('./certificates');
@@ -25,7 +25,7 @@ const { generatedFiles } = require('./generated-files');
 const { addRestartDelay } = require('./restart-delay');
 const { template, withPasswords } = require('./template');
 
-/** @typedef {import('../shared/deployment-folder').DeploymentFolder} DeploymentFolder */
+/** @typedef {import('../deployment/folder').DeploymentFolder} DeploymentFolder */
 
 /** The contents of the marker file while a new CA has not been installed. */
 const NEW_CA = 'new CA\n';

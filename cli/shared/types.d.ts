@@ -234,7 +234,7 @@ export interface NodeFacts {
   failed?: { names: string[]; message: string };
   /** The result of a test write: `OK` or the error message. */
   write?: string;
-  move?: import('./collect/migration').MigrationFacts;
+  move?: import('../facts/migration').MigrationFacts;
   /** On a replica that has lost its master during a migration: the address of the old Redis. */
   migratesFrom?: string;
   /** Diagnostic commands that the ACL denies. */
@@ -344,7 +344,7 @@ export interface Facts {
   speaksTls: string[];
 }
 
-export type FindingId = import('./finding-table').FindingId;
+export type FindingId = import('../checks/finding-table').FindingId;
 export type Level = 'ok' | 'warning' | 'failure';
 export type Topic =
   | 'configuration'

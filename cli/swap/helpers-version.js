@@ -3,7 +3,7 @@
 // Checks that this package can replace the version of the helpers that the app uses.
 
 const fs = require('node:fs');
-const { CommandLineError } = require('../shared/command-line-error');
+const { CommandLineError } = require('../terminal/command-line-error');
 const { installedHelpers } = require('./installed');
 const { HELPERS, LAST_RANGE } = require('./names');
 const { packageManager } = require('./package-manager');

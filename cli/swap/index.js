@@ -2,7 +2,7 @@
 
 const { isUtf8 } = require('node:buffer');
 const path = require('node:path');
-const { CommandLineError } = require('../shared/command-line-error');
+const { CommandLineError } = require('../terminal/command-line-error');
 const { confirmed } = require('../terminal/ask');
 const { say, sayAsIs } = require('../terminal/say');
 const { describeRuntimes } = require('./image');

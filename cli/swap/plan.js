@@ -3,7 +3,7 @@
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { CommandLineError } = require('../shared/command-line-error');
+const { CommandLineError } = require('../terminal/command-line-error');
 const { checkDeletion, checkImages, planImages } = require('./build-files');
 const { checkHelpersVersion } = require('./helpers-version');
 const { ALIAS, HELPERS, LAST_RANGE, WORKSPACE_FILE } = require('./names');

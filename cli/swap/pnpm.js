@@ -9,7 +9,7 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { CommandLineError } = require('../shared/command-line-error');
+const { CommandLineError } = require('../terminal/command-line-error');
 const { HELPERS, WORKSPACE_FILE } = require('./names');
 const { hasOtherOverrides, overrideLine, withOverride } = require('./override');
 const { parse, readIfPresent, withResolution } = require('./package-json');

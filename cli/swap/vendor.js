@@ -5,7 +5,7 @@
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { CommandLineError } = require('../shared/command-line-error');
+const { CommandLineError } = require('../terminal/command-line-error');
 const { OURS } = require('./names');
 
 const FOLDER = 'vendor';

@@ -1,7 +1,7 @@
 'use strict';
 
 const readline = require('node:readline');
-const { CommandLineError } = require('../shared/command-line-error');
+const { CommandLineError } = require('./command-line-error');
 const { paragraph } = require('./text');
 
 /**

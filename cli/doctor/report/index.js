@@ -2,10 +2,10 @@
 
 const { escapeControlChars } = require('../../../lib/escape-control-chars');
 const { paragraph } = require('../../terminal/text');
-const { counted, kindOf } = require('../../shared/finding');
-const { COMMAND } = require('../../shared/checks/commands');
-const { isDoubt } = require('../../shared/checks/failover');
-const { migrationHint } = require('../../shared/checks/migration');
+const { counted, kindOf } = require('../../checks/finding');
+const { COMMAND } = require('../../checks/commands');
+const { isDoubt } = require('../../checks/failover');
+const { migrationHint } = require('../../checks/migration');
 const { mergeSimilar } = require('./merge-similar');
 const { worstFirst } = require('./order');
 const { overview } = require('./overview');

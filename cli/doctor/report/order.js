@@ -1,13 +1,13 @@
 'use strict';
 
-const { harmOf, kindOf } = require('../../shared/finding');
+const { harmOf, kindOf } = require('../../checks/finding');
 
 /** @typedef {import('../../shared/types').Finding} Finding */
 /** @typedef {import('../../shared/types').Level | 'advisory'} Severity */
 
 /** @type {Severity[]} */
 const SEVERITIES = ['failure', 'warning', 'advisory', 'ok'];
-/** @type {import('../../shared/finding-table').Harm[]} */
+/** @type {import('../../checks/finding-table').Harm[]} */
 const HARMS = ['data', 'access', 'outage', 'tuning'];
 
 /**

@@ -2,7 +2,7 @@
 
 // Each finding has complete advice, as programs that read the JSON need. The text report prints it only once.
 
-const { ADVICE_BY_CODE, resetAdvice } = require('../../shared/checks/connection-errors');
+const { ADVICE_BY_CODE, resetAdvice } = require('../../checks/connection-errors');
 
 /** @typedef {import('../../shared/types').Finding} Finding */
 

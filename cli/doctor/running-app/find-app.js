@@ -4,8 +4,8 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { CommandLineError } = require('../../shared/command-line-error');
-const { describeProcess } = require('../../shared/local-sockets');
+const { CommandLineError } = require('../../terminal/command-line-error');
+const { describeProcess } = require('../../connection/local-sockets');
 const {
   childrenAmong,
   commandLineOf,

@@ -5,7 +5,7 @@
 const { isIP } = require('node:net');
 const { VARIABLES } = require('../../../lib/helpers/variables');
 const { cleanValue, normalizeNames, readFlag } = require('../../../lib/options/environment/read');
-const { setVariables } = require('../../shared/configuration');
+const { setVariables } = require('../../connection/configuration');
 
 /** @typedef {Record<string, string>} Variables */
 

@@ -3,8 +3,8 @@
 // Reconstructs the Redis settings of a running Node.js process.
 
 const fs = require('node:fs');
-const { setVariables } = require('../../shared/configuration');
-const { readEnvFile } = require('../../shared/env-files');
+const { setVariables } = require('../../connection/configuration');
+const { readEnvFile } = require('../../connection/env-files');
 const { commandLineOf, environmentOf, ifReadable, parentOf, startTimeOf } = require('../../shared/processes');
 const { locate } = require('./file-system');
 

@@ -3,9 +3,9 @@
 // A variable that realtimedb-helpers ignores, or reads differently, may stop a working app once it is swapped.
 
 const { isDeepStrictEqual } = require('node:util');
-const { collectClient } = require('../../shared/collect/client');
-const { readConfiguration } = require('../../shared/configuration');
-const { TIMEOUT_MS } = require('../../shared/dial');
+const { collectClient } = require('../../facts/client');
+const { readConfiguration } = require('../../connection/configuration');
+const { TIMEOUT_MS } = require('../../connection/dial');
 
 /** TLS about doubles the round trips of a connection. */
 const SLOWDOWN = 3;

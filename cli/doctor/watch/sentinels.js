@@ -2,8 +2,8 @@
 
 const { Redis } = require('../../../lib/client/redis');
 const { fromText } = require('../../shared/address');
-const { toObject } = require('../../shared/replies');
-const { sentinelAccess } = require('../../shared/dial');
+const { toObject } = require('../../connection/replies');
+const { sentinelAccess } = require('../../connection/dial');
 
 /** Short, because the steps of a failover follow each other within tens of milliseconds. */
 const POLL_INTERVAL_MS = 50;

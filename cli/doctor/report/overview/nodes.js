@@ -1,6 +1,6 @@
 'use strict';
 
-const { counted } = require('../../../shared/finding');
+const { counted } = require('../../../checks/finding');
 const {
   isCluster,
   isLost,
@@ -8,7 +8,7 @@ const {
   onlineReplicas,
   viewsOf,
   writeErrorCode
-} = require('../../../shared/server-state');
+} = require('../../../facts/server-state');
 const { replicaState } = require('./replica');
 const { byAddress, doubtful, faulty, healthy, unusableState, versionText } = require('./row');
 

@@ -1,6 +1,6 @@
 'use strict';
 
-const { MAX_LAG_BYTES, MAX_LAG_SECONDS } = require('../../../shared/server-state');
+const { MAX_LAG_BYTES, MAX_LAG_SECONDS } = require('../../../facts/server-state');
 const { doubtful, faulty, healthy } = require('./row');
 
 /** @typedef {import('../../../shared/types').Facts} Facts */

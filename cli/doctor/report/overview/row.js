@@ -2,8 +2,8 @@
 
 // What the rows of nodes and Sentinels have in common.
 
-const { UNREACHABLE_CODE } = require('../../../shared/checks/connection-errors');
-const { isLost, isReachedBySentinels, viewsOf } = require('../../../shared/server-state');
+const { UNREACHABLE_CODE } = require('../../../checks/connection-errors');
+const { isLost, isReachedBySentinels, viewsOf } = require('../../../facts/server-state');
 
 /** @typedef {{text: string, colour: 'green' | 'yellow' | 'red'}} State */
 /** @typedef {{address: string, role: string, state: State, version: string}} Row */

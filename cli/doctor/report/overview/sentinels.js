@@ -1,7 +1,7 @@
 'use strict';
 
-const { isSentinel } = require('../../../shared/checks/majority');
-const { isFailoverInProgress, isLost } = require('../../../shared/server-state');
+const { isSentinel } = require('../../../checks/majority');
+const { isFailoverInProgress, isLost } = require('../../../facts/server-state');
 const { byAddress, doubtful, faulty, healthy, unusableState, versionText } = require('./row');
 
 /** @typedef {import('../../../shared/types').Facts} Facts */

@@ -1,0 +1,66 @@
+'use strict';
+
+// What the verdict "would survive" takes for granted.
+
+const { isIP } = require('node:net');
+const { fromText } = require('../../shared/address');
+const { ok } = require('../finding');
+const { DOCTOR_AS_OPERATOR } = require('../commands');
+const { sharedHosts } = require('../failover-readiness');
+const { CHAINED_REPLICA } = require('./followers');
+const { AUTH_PASS } = require('./role-change');
+
+/** @typedef {import('../../shared/types').Finding} Finding */
+/** @typedef {import('../../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('./scene').Scene} Scene */
+
+/** @param {SentinelFacts} sentinel */
+function usesNames({ resolvesNames, names, replicas = [], peers = [] }) {
+  const addresses = [String(names), ...[...replicas, ...peers].map(({ address }) => address)];
+  return resolvesNames || addresses.some((address) => !isIP(fromText(address).host));
+}
+
+/**
+ * @param {string[]} subjects the conditions that doctor could not read
+ * @param {import('../../shared/types').Facts} facts
+ * @returns {string} those conditions, and the least intrusive way to check them
+ */
+function uncheckedText(subjects, { configuration }) {
+  const list = `Not checked, because doctor cannot read them: ${subjects.join(', ')}.`;
+  const isOperator = configuration.appsUser !== undefined;
+  const isHiddenFromAll = (/** @type {string} */ subject) =>
+    subject === AUTH_PASS || subject.startsWith(CHAINED_REPLICA);
+  if (isOperator || subjects.every(isHiddenFromAll))
+    return `${list} To test a failover, run doctor --failover${isOperator ? '' : " with an operator's credentials"}.`;
+
+  return (
+    `${list} An operator's credentials would settle this. In the folder that setup wrote, run ${DOCTOR_AS_OPERATOR}. ` +
+    'If a condition remains, doctor --failover tests it with a real failover.'
+  );
+}
+
+/**
+ * @param {Scene} scene
+ * @returns {Finding[]} what the verdict assumes
+ */
+function assumptionsOf({ facts, isOnOneHost, isPlanned, monitoring, unchecked }) {
+  const findings = [];
+  if (isOnOneHost && !isPlanned) {
+    // If `sentinels-share-a-host` reports the reason, it is not repeated here.
+    const text =
+      sharedHosts(facts.sentinels).length > 0
+        ? "The verdict assumes that only the master's process fails, not its machine."
+        : "All Sentinels are on one host, so doctor assumes that only the master's process fails.";
+    findings.push(ok('failover-one-host', text));
+  }
+  if (monitoring.some(usesNames) && !isPlanned) {
+    const text =
+      "The Sentinels resolve host names, so doctor assumes that DNS replies at once, also for a dead host's name. " +
+      'A lookup blocks a Sentinel, and one that takes a second can prevent the failover.';
+    findings.push(ok('failover-host-names', text));
+  }
+  if (unchecked.size > 0) findings.push(ok('failover-unchecked', uncheckedText([...unchecked], facts)));
+  return findings;
+}
+
+module.exports = { assumptionsOf };

@@ -1,0 +1,110 @@
+'use strict';
+
+// The new master keeps the replicas that are chained to it. The leader sends it the others that it can reach
+// (`sentinelFailoverReconfNextSlave`). Each of them has to log in again.
+
+const { advisory, afterwards, failoverFailure } = require('../finding');
+const { isAvailable } = require('../../facts/server-state');
+const { roleChangeFailures } = require('./role-change');
+const { replicasSeenBy } = require('./selection');
+const { aliasesOf, failsWithMaster } = require('./topology');
+
+/** @typedef {import('../../shared/types').Finding} Finding */
+/** @typedef {import('../../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('./scene').Scene} Scene */
+
+/** Begins a subject in the list of unchecked conditions. */
+const CHAINED_REPLICA = 'the settings of the chained replica';
+
+/**
+ * The other replicas, without the old master.
+ * @typedef {object} Followers
+ * @property {string[]} following those that would replicate from the new master
+ * @property {string[]} missing a sentence for each one that would not
+ */
+
+/**
+ * @param {string} successor
+ * @param {string} address of another node
+ * @param {Scene} scene
+ * @returns {{reason: string, settings: string} | undefined} why the new master would not serve that node
+ */
+function refusalOf(successor, address, scene) {
+  const { refuses, tlsReplication } = scene.nodeAt(successor)?.promotion ?? {};
+  if (!refuses) scene.unchecked.add('masterauth');
+  const refusal = refuses?.find((one) => one.address === address);
+  if (refusal) return { reason: refusal.reason, settings: 'masteruser, masterauth and users' };
+
+  const own = scene.nodeAt(address)?.promotion?.tlsReplication;
+  const differs = tlsReplication !== undefined && own === !tlsReplication;
+  return differs ? { reason: 'they differ in tls-replication', settings: 'tls-replication' } : undefined;
+}
+
+/**
+ * @param {import('../../shared/types').ReplicaFacts} replica
+ * @param {SentinelFacts} leader
+ * @param {Scene} scene
+ * @returns {string | undefined} why the leader cannot give it a new master
+ */
+function whyNotRedirected(replica, leader, scene) {
+  const node = scene.nodeAt(replica.address);
+  if (!isAvailable(replica)) return "is down, or out of the leader's reach";
+  if (node && roleChangeFailures(node, leader).length > 0) return "rejects the Sentinels' commands";
+  // The master is running, but this replica is not linked to it. The same cause may keep it from the next master.
+  if (replica.link !== 'ok' && scene.masterNode?.reach.ok) return 'does not replicate now';
+  return undefined;
+}
+
+/**
+ * @param {string} successor
+ * @param {SentinelFacts} leader
+ * @param {Scene} scene
+ * @returns {Followers}
+ */
+function followersOf(successor, leader, scene) {
+  const seen = replicasSeenBy(leader, scene) ?? [];
+  const chained = scene.nodeAt(successor)?.followers ?? [];
+  for (const address of chained.filter((one) => !scene.nodeAt(one)))
+    scene.unchecked.add(`${CHAINED_REPLICA} ${address}`);
+
+  /** @type {Map<string, string | undefined>} why each replica would not turn to the new master */
+  const others = new Map(seen.map((one) => [one.address, whyNotRedirected(one, leader, scene)]));
+  for (const address of chained) others.set(address, undefined);
+  others.delete(successor);
+  for (const address of others.keys()) for (const alias of aliasesOf(address, scene)) others.delete(alias);
+
+  /** @type {Followers} */
+  const followers = { following: [], missing: [] };
+  for (const [address, obstacle] of others) {
+    const refusal = refusalOf(successor, address, scene) && 'could not log in to it';
+    const reason = failsWithMaster(address, scene) ? "is on the master's host" : (obstacle ?? refusal);
+    if (reason) followers.missing.push(`${address} ${reason}`);
+    else followers.following.push(address);
+  }
+  return followers;
+}
+
+/**
+ * The apps can write without these nodes, but the next failover needs them.
+ * @param {string} successor
+ * @param {string[]} successors of all leaders
+ * @param {Scene} scene
+ * @returns {Finding[]}
+ */
+function checkRejoining(successor, successors, scene) {
+  return scene.facts.nodes.flatMap(({ address }) => {
+    const refusal = address === successor ? undefined : refusalOf(successor, address, scene);
+    if (!refusal) return [];
+    const text = `after a failover, ${address} could not replicate from ${successor}: ${refusal.reason}`;
+    const advice =
+      `Give every node, including the master, the same ${refusal.settings} (CONFIG SET, then CONFIG REWRITE).` +
+      (refusal.settings.includes('masterauth')
+        ? ' After a change of passwords, also set sentinel auth-pass.'
+        : '');
+    return address === scene.master || successors.includes(address)
+      ? afterwards(failoverFailure('cannot-rejoin', text, advice))
+      : advisory('cannot-rejoin', text, advice);
+  });
+}
+
+module.exports = { CHAINED_REPLICA, checkRejoining, followersOf };

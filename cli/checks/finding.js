@@ -1,0 +1,89 @@
+'use strict';
+
+const { FINDINGS } = require('./finding-table');
+
+/** @typedef {import('../shared/types').Finding} Finding */
+/** @typedef {import('../shared/types').FindingId} FindingId */
+/** @typedef {(id: FindingId, text: string, advice: string) => Finding} CreateProblem */
+
+/**
+ * @param {FindingId} id
+ * @returns {import('./finding-table').FindingProperties}
+ */
+const propertiesOf = (id) => FINDINGS[id];
+
+/**
+ * @param {FindingId} id
+ * @param {import('../shared/types').Level} level
+ * @param {Omit<Finding, 'id' | 'level' | 'topic'>} fields
+ * @returns {Finding}
+ */
+const create = (id, level, fields) => ({ id, level, topic: propertiesOf(id).topic, ...fields });
+
+/** @type {(id: FindingId, text: string) => Finding} */
+const ok = (id, text) => create(id, 'ok', { text });
+
+/** @type {CreateProblem} */
+const warning = (id, text, advice) => create(id, 'warning', { text, advice });
+
+/**
+ * A warning that does not affect the exit code, such as one about a default setting of Redis.
+ * @type {CreateProblem}
+ */
+const advisory = (id, text, advice) => create(id, 'warning', { text, advice, advisory: true });
+
+/**
+ * A failure with which jambonz does not work, or does not work reliably.
+ * @type {CreateProblem}
+ */
+const appFailure = (id, text, advice) => create(id, 'failure', { concerns: 'work', text, advice });
+
+/**
+ * A failure with which jambonz works now, but would not survive a failover.
+ * @type {CreateProblem}
+ */
+const failoverFailure = (id, text, advice) => create(id, 'failure', { concerns: 'failover', text, advice });
+
+/** @param {Finding} finding */
+const kindOf = ({ id }) => propertiesOf(id).kind;
+
+/** @param {Finding} finding */
+const harmOf = ({ id }) => propertiesOf(id).harm ?? 'outage';
+
+/**
+ * @param {boolean} isConsequence whether another finding reports the cause
+ * @param {Finding} finding
+ * @returns {Finding}
+ */
+const consequenceIf = (isConsequence, finding) =>
+  isConsequence ? { ...finding, consequence: true } : finding;
+
+/**
+ * Marks a failure that the apps would not notice in the next failover, but that leaves fewer replicas after it.
+ * @param {Finding} failure
+ * @returns {Finding}
+ */
+const afterwards = (failure) => ({ ...failure, afterwards: true });
+
+/** @param {Finding} finding */
+const breaksFailover = (finding) => finding.concerns === 'failover' && !finding.afterwards;
+
+/**
+ * @param {number} count
+ * @param {string} noun
+ */
+const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+module.exports = {
+  advisory,
+  afterwards,
+  appFailure,
+  breaksFailover,
+  consequenceIf,
+  counted,
+  failoverFailure,
+  harmOf,
+  kindOf,
+  ok,
+  warning
+};

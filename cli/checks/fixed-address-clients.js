@@ -1,0 +1,69 @@
+'use strict';
+
+// Findings about clients without Sentinel support, such as drachtio, mediajam and redis-cli.
+
+const { appFailure, counted, failoverFailure, ok, warning } = require('./finding');
+const { PAGE } = require('../facts/migration-progress');
+
+/** @typedef {import('../shared/types').Facts} Facts */
+/** @typedef {import('../shared/types').Finding} Finding */
+
+const USE_PROXY =
+  'Install the proxy on this host with ./servers.sh proxy HOST, ' +
+  'and point the client to 127.0.0.1:6390 without a password. ' +
+  `See ${PAGE}`;
+
+/**
+ * @param {import('../shared/types').FixedAddressClient} client
+ * @param {Facts} facts
+ * @returns {Finding}
+ */
+function checkClient({ program, pid, route, address, problem }, { configuration, nodes }) {
+  const name = `${program} (process ${pid})`;
+  const needsProxy = configuration.mode === 'sentinel' || nodes.some(({ move }) => move);
+  // Phone calls do not depend on a redis-cli, which may be an operator's session.
+  const isService = !program.endsWith('-cli');
+
+  if (route === 'unknown') {
+    const text = `doctor needs root to see how ${name} connects to Redis`;
+    if (!needsProxy || !problem) return ok('client-not-inspected', text);
+    return warning(
+      'client-not-inspected',
+      `${text}, and ${problem}`,
+      `Run doctor with sudo. If the client uses this Redis, it needs the proxy. See ${PAGE}`
+    );
+  }
+
+  if (route === 'proxy') {
+    if (!problem) return ok('client-via-proxy', `${name} reaches the master through the proxy at ${address}`);
+    return (isService ? appFailure : warning)(
+      'proxy-unusable',
+      `${name} uses the proxy at ${address}, which does not lead to the master (${problem})`,
+      'Check systemctl status redis-proxy and journalctl -u redis-proxy on this host.'
+    );
+  }
+
+  const text = `${name} connects directly to ${address} and does not use Sentinel`;
+  if (!needsProxy) return ok('client-direct', `${text}, so it needs the proxy before a migration`);
+  const isFailure = isService && configuration.mode === 'sentinel';
+  return (isFailure ? failoverFailure : warning)(
+    'client-direct',
+    `${text}, so it will not follow a failover`,
+    USE_PROXY
+  );
+}
+
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
+function checkFixedAddressClients(facts) {
+  const findings = (facts.fixedAddressClients ?? []).map((client) => checkClient(client, facts));
+  for (const { name, count } of facts.nodes.flatMap(({ proxyConnections = [] }) => proxyConnections))
+    findings.push(
+      ok('proxy-connections', `the proxy on ${name} has ${counted(count, 'connection')} to the master`)
+    );
+  return findings;
+}
+
+module.exports = { checkFixedAddressClients };

@@ -1,0 +1,194 @@
+'use strict';
+
+const { DOCS } = require('../shared/docs');
+const { advisory, appFailure, ok, warning } = require('./finding');
+const { PROXY_ADVICE, UNREACHABLE_CODE } = require('./connection-errors');
+const { certificateNameAdvice, clientCertificateAdvice, untrustedCaAdvice } = require('./settings');
+
+/** @typedef {import('../shared/types').Facts} Facts */
+/** @typedef {import('../shared/types').Finding} Finding */
+/** @typedef {import('../shared/types').TlsFacts} TlsFacts */
+/** @typedef {import('../shared/types').ConfigurationFacts} ConfigurationFacts */
+
+/** The same notice as in the apps' log. */
+const EXPIRY_WARNING_DAYS = 30;
+const DAY_SECONDS = 86_400;
+
+/** An expired certificate blocks every new connection, so a much older expiry date suggests a wrong clock. */
+const MAX_PLAUSIBLE_EXPIRED_DAYS = 30;
+
+/** The codes of Node.js for a chain that does not end at a trusted CA. */
+const UNKNOWN_ISSUER = /ISSUER_CERT|SELF_SIGNED|LEAF_SIGNATURE|UNTRUSTED|SIGNATURE_FAILURE/;
+
+const RENEWAL_ADVICE =
+  'Renew the certificate. ' +
+  'In a folder that setup wrote, run redis-native setup --renew && ./servers.sh install. ' +
+  'Otherwise replace the file: a data node loads it on CONFIG SET tls-cert-file, and a Sentinel when it restarts.';
+
+/**
+ * @param {TlsFacts} facts
+ * @param {string} clientError
+ * @param {boolean} isSentinel
+ * @param {ConfigurationFacts} configuration
+ * @returns {Finding[]}
+ */
+function withoutHandshake({ address, failure = '' }, clientError, isSentinel, configuration) {
+  // Other findings report servers that cannot be reached.
+  if (UNREACHABLE_CODE.test(failure)) return [];
+
+  const disableTls = isSentinel ? 'set JAMBONES_REDIS_SENTINEL_TLS=0' : 'unset ENABLE_JAMBONES_REDIS_TLS';
+  const portAdvice = `connect to its tls-port or ${disableTls}.`;
+  if (/plain[ -]?text/.test(clientError))
+    return [appFailure('tls-no-handshake', `${address} uses plain text, not TLS`, `Either ${portAdvice}`)];
+  const advice = /CERT/.test(failure)
+    ? clientCertificateAdvice(configuration)
+    : `If the server uses plain text on this port, ${portAdvice} ${PROXY_ADVICE}`;
+  return [appFailure('tls-no-handshake', `${address}: the TLS handshake failed (${failure})`, advice)];
+}
+
+/**
+ * @param {TlsFacts} facts
+ * @returns {string} the names that the certificate is valid for; as in Node.js, the CN counts only without a DNS name
+ */
+function namesIn({ names, subject }) {
+  if (names?.includes('DNS:')) return names;
+  return [`CN ${subject}`, names].filter(Boolean).join(', ');
+}
+
+/**
+ * Explains why the client rejected a certificate, if Node.js rejects it too.
+ * @param {TlsFacts} facts
+ * @param {ConfigurationFacts} configuration
+ * @returns {Finding | undefined}
+ */
+function explainRejection(facts, configuration) {
+  const { address, daysLeft = 0, validTo, code, issuer, nameProblem, authorized } = facts;
+  const { checkedAt, validFrom, validAtInstallation } = facts;
+
+  // The dates may suggest that this machine's clock is wrong. It is not compared with the server's, because that
+  // would mean sending the password to an untrusted server.
+  if (code === 'CERT_NOT_YET_VALID' || (daysLeft < -MAX_PLAUSIBLE_EXPIRED_DAYS && validAtInstallation)) {
+    const failure = appFailure(
+      'clock',
+      `this machine's clock seems wrong: its date is ${checkedAt}, ` +
+        `and the certificate of ${address} is valid from ${validFrom} to ${validTo}`,
+      'Set the clock and enable NTP (timedatectl set-ntp true). ' +
+        'If the date is correct, the server needs a new certificate.'
+    );
+    return { ...failure, topic: 'tls' };
+  }
+
+  if (daysLeft < 0) {
+    const text = `${address}: the certificate expired on ${validTo}; this machine's date is ${checkedAt}`;
+    return appFailure('tls-expired', text, RENEWAL_ADVICE);
+  }
+
+  if (nameProblem) {
+    return appFailure(
+      'tls-name',
+      `${address}: the certificate is for another host: ${namesIn(facts)}`,
+      certificateNameAdvice(configuration)
+    );
+  }
+
+  // For any other defect, the client's own error names the property and the remedy.
+  if (authorized || !UNKNOWN_ISSUER.test(code ?? '')) return undefined;
+  return appFailure(
+    'tls-chain',
+    `${address}: the certificate, issued by "${issuer}", is not trusted (${code})`,
+    untrustedCaAdvice(configuration)
+  );
+}
+
+/**
+ * The client's result decides. The certificate details come from Node.js, whose checks can differ.
+ * @param {TlsFacts} facts
+ * @param {import('../shared/types').Reach | undefined} reach of the client
+ * @param {boolean} isSentinel
+ * @param {ConfigurationFacts} configuration
+ * @returns {Finding[]}
+ */
+function checkCertificate(facts, reach, isSentinel, configuration) {
+  // A refused password is no TLS failure: the client sends it only after it has accepted the certificate.
+  if (!reach?.ok && reach?.code !== 'ERR_REDIS_AUTH') {
+    // The handshake failed for a reason that is unrelated to TLS.
+    if (reach?.dropped || reach?.holders) return [];
+    if (!facts.ok) return withoutHandshake(facts, reach?.message ?? '', isSentinel, configuration);
+    const problem = reach?.code === 'ERR_REDIS_TLS' ? explainRejection(facts, configuration) : undefined;
+    return problem ? [problem] : [];
+  }
+
+  const { address, protocol, subject, chain = [], names, validTo, daysLeft = 0 } = facts;
+  if (!facts.ok) return [ok('tls', `${address}: the client trusts the certificate`)];
+  if (daysLeft < EXPIRY_WARNING_DAYS) {
+    return [
+      warning(
+        'tls-expires-soon',
+        `${address}: the certificate ${daysLeft < 0 ? 'expired' : `expires in ${daysLeft} days`}, on ${validTo}`,
+        RENEWAL_ADVICE
+      )
+    ];
+  }
+
+  return [
+    ok(
+      'tls',
+      `${address}: ${protocol}, "${subject}" issued by "${chain.join('" by "')}" for ${names}, valid until ${validTo}`
+    )
+  ];
+}
+
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
+const checkTls = ({ tls, nodes, sentinels, configuration }) =>
+  tls.flatMap((facts) => {
+    const hasAddress = (/** @type {{address: string}} */ { address }) => address === facts.address;
+    const sentinel = sentinels.find(hasAddress);
+    return checkCertificate(
+      facts,
+      (sentinel ?? nodes.find(hasAddress))?.reach,
+      sentinel !== undefined,
+      configuration
+    );
+  });
+
+/** The certificates in use besides the servers' own, by their name in `stats().certificateExpiry`. */
+const OTHER_CERTIFICATES = /** @type {const} */ ([
+  [
+    'ca',
+    'a CA certificate',
+    'Replace it before new connections fail. ' +
+      `For a folder that setup wrote, see ${DOCS}/operations.md#renew-certificates`
+  ],
+  [
+    'client',
+    'the client certificate',
+    'Renew the certificate in JAMBONES_REDIS_TLS_CERT_FILE before new connections fail.'
+  ]
+]);
+
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
+const checkOtherCertificates = ({ client }) =>
+  OTHER_CERTIFICATES.flatMap(([kind, name, advice]) => {
+    const daysLeft = Math.floor((client?.certificateExpiry?.[kind] ?? Infinity) / DAY_SECONDS);
+    if (daysLeft >= EXPIRY_WARNING_DAYS) return [];
+    const text = `${name} ${daysLeft < 0 ? 'has expired' : `expires in ${daysLeft} days`}`;
+    return [advisory('tls-expires-soon', text, advice)];
+  });
+
+/**
+ * @param {Facts} facts
+ * @param {string} address
+ * @returns {boolean} whether `checkTls` reports a failure for that address
+ */
+const hasTlsFailure = (facts, address) =>
+  checkTls({ ...facts, tls: facts.tls.filter((one) => one.address === address) }).some(
+    ({ level }) => level === 'failure'
+  );
+
+module.exports = { hasTlsFailure, checkOtherCertificates, checkTls };

@@ -1,0 +1,107 @@
+'use strict';
+
+// Commands to a single data node or Sentinel, which the Redis documentation calls an instance.
+
+const { fromText } = require('../shared/address');
+const { dial } = require('./dial');
+const { addressOf, flagsOf, instancesIn, parseInfo, roleIn } = require('./replies');
+
+/** The timeout is short because writes may be paused meanwhile. Callers retry. */
+const REPLY_TIMEOUT_MS = 500;
+
+/**
+ * @typedef {object} Instance
+ * @property {string} address as the Sentinels report it
+ * @property {any} client
+ * @property {number} [connectMs] how long connecting took; reply timeouts are extended by this much
+ */
+
+/**
+ * @typedef {object} Role
+ * @property {'master' | 'slave'} [role] undefined if the node did not reply
+ * @property {number} offset its replication offset
+ * @property {boolean} linked whether it is a replica that is connected to its master
+ */
+
+/**
+ * Sends a command once, with a short timeout.
+ * @param {Instance} instance
+ * @param {...string} command
+ * @returns {Promise<any>}
+ */
+const call = ({ client, connectMs = 0 }, ...command) =>
+  client.withOptions({ deadline: REPLY_TIMEOUT_MS + Math.round(connectMs), retry: 'never' }).call(...command);
+
+/**
+ * Like `call`, but resolves to undefined after an error or a timeout.
+ * @param {Instance} instance
+ * @param {...string} command
+ * @returns {Promise<any>}
+ */
+const tryCall = (instance, ...command) => call(instance, ...command).catch(() => undefined);
+
+/**
+ * @param {Instance} node
+ * @returns {Promise<Role>}
+ */
+async function roleOf(node) {
+  const reply = await tryCall(node, 'role');
+  const role = roleIn(reply);
+  if (role === 'master') return { role, offset: Number(reply[1]), linked: false };
+  if (role === 'slave') return { role, offset: Number(reply[4]), linked: reply[3] === 'connected' };
+  return { offset: Number.NaN, linked: false };
+}
+
+/** @param {Instance} node */
+const replicationOf = async (node) => parseInfo(await tryCall(node, 'info', 'replication'));
+
+/**
+ * Lists the replicas that a Sentinel may promote, the preferred one first.
+ * @param {Instance} sentinel
+ * @param {string} name the master's name
+ */
+async function replicasAt(sentinel, name) {
+  return instancesIn(await tryCall(sentinel, 'sentinel', 'replicas', name))
+    .map((replica) => ({
+      address: addressOf(replica),
+      flags: flagsOf(replica),
+      priority: Number(replica['slave-priority']),
+      infoAgeMs: Number(replica['info-refresh'])
+    }))
+    .filter(({ priority }) => priority > 0)
+    .sort((a, b) => a.priority - b.priority);
+}
+
+/**
+ * Makes a node a replica and closes its client connections in the same transaction. Otherwise a blocked
+ * BLPOP would get an error and paused writes would get READONLY. The clients reconnect to the new master.
+ * @param {Instance} node
+ * @param {Instance} master
+ * @returns {Promise<void>} rejects if the node has not become a replica
+ */
+async function demote({ client }, { address }) {
+  const { host, port } = fromText(address);
+  const [, , [error]] = await client
+    .multi([
+      ['client', 'kill', 'type', 'normal', 'skipme', 'yes'],
+      ['client', 'kill', 'type', 'pubsub'],
+      ['replicaof', host, String(port)],
+      // Keeps the node a replica after a restart. Like Sentinel, this accepts a node without a writable file.
+      ['config', 'rewrite']
+    ])
+    .exec();
+  if (error) throw error;
+}
+
+/**
+ * @param {string} address
+ * @param {object} access credentials and TLS options
+ * @returns {Promise<Instance>}
+ */
+async function connect(address, access) {
+  const { client, reach } = await dial({ ...fromText(address), ...access });
+  if (!client) throw new Error(`cannot connect to ${address}: ${reach.message}`);
+  return { address, client, connectMs: reach.ms };
+}
+
+module.exports = { call, connect, demote, replicasAt, replicationOf, roleOf, tryCall };

@@ -1,0 +1,289 @@
+'use strict';
+
+// The folder that `setup` writes. Its files are the only description of the deployment, so changes that an
+// operator makes to them are kept.
+
+const { randomBytes } = require('node:crypto');
+const fs = require('node:fs');
+const path = require('node:path');
+const { toText } = require('../shared/address');
+const { CommandLineError } = require('../terminal/command-line-error');
+const { TLS_ABOVE } = require('../facts/migration-progress');
+const { acceptedPassword, normalizeConf, wordsOf } = require('./redis-conf');
+
+/** @typedef {import('../shared/types').Address} Address */
+/** @typedef {Record<string, string>} Files file contents by path */
+
+/**
+ * @typedef {object} Server
+ * @property {string} host
+ * @property {number} port the data node's port; after `setup --from`, its plain-text port
+ * @property {number} sentinelPort the same for the Sentinel
+ * @property {string} folder
+ */
+
+/**
+ * What the steps of `move` and failovers change.
+ * @typedef {object} State
+ * @property {Address} master as the nodes announce it
+ * @property {boolean} isTlsOnly
+ * @property {boolean} allowsFailover
+ * @property {boolean} isMigrating whether the old Redis is still part of the deployment
+ */
+
+/**
+ * @typedef {object} Rotation
+ * @property {number} startedAt milliseconds since the epoch
+ * @property {Record<string, string>} replacements the new password for each old one
+ */
+
+const MASTER_NAME = 'mymaster';
+/** Marks changes that every host needs before the next step. A complete `servers.sh install` deletes this file. */
+const INSTALL_PENDING_FILE = 'install-pending';
+/** Holds the rotation between the two steps of `move passwords`, so that a repeated step uses the same passwords. */
+const ROTATION_FILE = 'passwords.json';
+/** The directives with which one server logs in to another. */
+const USES_PASSWORD = /^(?:masterauth|sentinel \w+-pass) /;
+
+/**
+ * Sets lines of a configuration file. Of repeated lines, the last is set, because it overrides the others. A line that
+ * is commented out is reused, and a missing one is appended.
+ * @param {string} text
+ * @param {Record<string, string | number | undefined>} values by the beginning of their line
+ * @param {string} [separator] between name and value
+ */
+function setLines(text, values, separator = ' ') {
+  const lines = text.trimEnd().split('\n');
+  for (const [name, value] of Object.entries(values)) {
+    if (value === undefined) continue;
+    const start = name + separator;
+    let at = lines.findLastIndex((line) => line.startsWith(start));
+    if (at < 0) at = lines.findIndex((line) => line.startsWith(`# ${start}`));
+    lines[at < 0 ? lines.length : at] = start + value;
+  }
+  return `${lines.join('\n')}\n`;
+}
+
+/**
+ * @param {string} text
+ * @param {string} start the beginning of a line, including the separator
+ * @returns {string | undefined} the rest of the last such line
+ */
+function lineValue(text, start) {
+  const line = text.split('\n').findLast((candidate) => candidate.startsWith(start));
+  return line?.slice(start.length).trim();
+}
+
+/**
+ * Writes files that only their owner can read. Each file is replaced atomically.
+ * @param {Files} files
+ * @param {string} [folder]
+ */
+function writeFiles(files, folder = '.') {
+  for (const [name, text] of Object.entries(files)) {
+    const file = path.join(folder, name);
+    fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
+    fs.writeFileSync(`${file}.new`, text, { mode: name.endsWith('.sh') ? 0o700 : 0o600 });
+    fs.renameSync(`${file}.new`, file);
+  }
+}
+
+/**
+ * @param {string} name
+ * @returns {string} as `setup` would write it, for example without a byte-order mark and with LF line ends
+ */
+function readFile(name) {
+  const text = fs
+    .readFileSync(name, 'utf8')
+    .replace(/^\uFEFF/, '')
+    .replaceAll('\r\n', '\n');
+  return ['redis.conf', 'sentinel.conf'].includes(path.basename(name)) ? normalizeConf(text) : text;
+}
+
+/**
+ * Rewrites a file of the current folder, if it exists.
+ * @param {string} name
+ * @param {(text: string) => string} change
+ */
+function editFile(name, change) {
+  if (fs.existsSync(name)) writeFiles({ [name]: change(readFile(name)) });
+}
+
+/**
+ * @param {string} folder of a server
+ * @param {'redis' | 'sentinel'} kind
+ */
+const confPath = (folder, kind) => `${folder}/${kind}/${kind}.conf`;
+
+/**
+ * @param {string} file
+ * @param {string} name
+ * @returns {string} the value, without its quotation marks
+ */
+function requiredSetting(file, name) {
+  const value = lineValue(readFile(file), `${name} `);
+  if (value === undefined) throw new CommandLineError(`${file} has no line "${name}".`);
+  return wordsOf(value).join(' ');
+}
+
+/** The deployment that the current folder describes. */
+class DeploymentFolder {
+  /** @type {import('./old-redis').Old | undefined} the Redis that the deployment has replaced, or will replace */
+  old;
+
+  constructor() {
+    const folders = fs.readdirSync('.').filter((name) => fs.existsSync(confPath(name, 'redis')));
+    if (folders.length === 0 || !fs.existsSync('app.env')) {
+      throw new CommandLineError('This is not a deployment folder. Run this in the folder that setup wrote.');
+    }
+
+    if (fs.existsSync('move.json')) this.old = JSON.parse(readFile('move.json')).old;
+    /** How far each TLS port is above the port in `servers`. */
+    this.tlsOffset = this.old ? TLS_ABOVE : 0;
+    /** @type {Server[]} */
+    this.servers = folders.sort().map((folder) => ({
+      host: requiredSetting(confPath(folder, 'redis'), 'replica-announce-ip'),
+      port: Number(requiredSetting(confPath(folder, 'redis'), 'tls-port')) - this.tlsOffset,
+      sentinelPort: Number(requiredSetting(confPath(folder, 'sentinel'), 'tls-port')) - this.tlsOffset,
+      folder
+    }));
+    this.sentinels = this.servers.map(({ host, sentinelPort: port }) => ({ host, port }));
+  }
+
+  /**
+   * @param {'redis' | 'sentinel'} kind
+   * @param {string} name a setting that is the same on all servers
+   */
+  setting(kind, name) {
+    return requiredSetting(confPath(this.servers[0].folder, kind), name);
+  }
+
+  /**
+   * @param {'redis' | 'sentinel'} kind
+   * @returns {Record<string, string>} the password of each user that has one. For a hash, that is the matching
+   *   password from another line or file, if there is one
+   */
+  passwords(kind) {
+    const { folder } = this.servers[0];
+    const linesOf = (/** @type {string} */ name) => (fs.existsSync(name) ? readFile(name).split('\n') : []);
+    const candidates = [
+      ...['app.env', 'operator.env', `${folder}/server.env`]
+        .flatMap(linesOf)
+        .map((line) => line.replace('=', ' ')),
+      ...[confPath(folder, 'redis'), confPath(folder, 'sentinel')]
+        .flatMap(linesOf)
+        .filter((line) => USES_PASSWORD.test(line))
+    ].flatMap(wordsOf);
+
+    const users = linesOf(confPath(folder, kind)).filter((line) => line.startsWith('user '));
+    // Where the server accepts a repeated user, the last line replaces the others.
+    const rulesByUser = new Map(users.map(wordsOf).map(([, user, ...rules]) => [user, rules]));
+    return Object.fromEntries(
+      [...rulesByUser].flatMap(([user, rules]) => {
+        const password = acceptedPassword(rules, candidates);
+        return password === undefined ? [] : [[user, password]];
+      })
+    );
+  }
+
+  /**
+   * Records a change that an older copy of the folder would undo. server.sh refuses a copy that lacks the last
+   * revision that it has installed.
+   * @param {string} change
+   */
+  addRevision(change) {
+    const revision = `${new Date().toISOString()} ${change} ${randomBytes(4).toString('hex')}\n`;
+    for (const { folder } of this.servers) {
+      const name = `${folder}/revisions`;
+      writeFiles({ [name]: (fs.existsSync(name) ? readFile(name) : '') + revision });
+    }
+  }
+
+  /** @returns {Rotation | undefined} the change of passwords that is in progress */
+  rotation() {
+    return fs.existsSync(ROTATION_FILE) ? JSON.parse(readFile(ROTATION_FILE)) : undefined;
+  }
+
+  /**
+   * Writes the state into the files, so that a server that is installed later fits in.
+   * @param {State} state
+   */
+  record(state) {
+    for (const server of this.servers) {
+      editFile(confPath(server.folder, 'redis'), (text) => this.#redisConf(text, server, state));
+      editFile(confPath(server.folder, 'sentinel'), (text) => this.#sentinelConf(text, server, state));
+      const version = state.isMigrating ? this.old?.version : '';
+      editFile(`${server.folder}/server.env`, (text) => setLines(text, { VERSION: version }, '='));
+    }
+
+    if (!this.old) return;
+    editFile('app.env', (text) => this.#appEnv(text, state.isTlsOnly));
+    // The instructions of earlier versions keep a copy of app.env as plain.env, and restore it to undo `move tls`.
+    // If that copy exists, it must have the plain-text variables.
+    editFile('plain.env', (text) => this.#appEnv(text, false));
+  }
+
+  /**
+   * @param {string} text
+   * @param {Server} server
+   * @param {State} state
+   */
+  #redisConf(text, { host, port }, { master, isTlsOnly, allowsFailover }) {
+    const announcedPort = isTlsOnly ? port + this.tlsOffset : port;
+    const isMaster = master.host === host && master.port === announcedPort;
+    const withMaster = isMaster
+      ? text.replace(/^replicaof .*\n?/gm, '')
+      : setLines(text, { replicaof: `${master.host} ${master.port}` });
+    if (!this.old) return withMaster;
+
+    const priority = Number(lineValue(text, 'replica-priority ')) || 100;
+    return setLines(withMaster, {
+      port: isTlsOnly ? 0 : port,
+      'tls-replication': isTlsOnly ? 'yes' : 'no',
+      'replica-announce-port': announcedPort,
+      'replica-priority': allowsFailover ? priority : 0
+    });
+  }
+
+  /**
+   * @param {string} text
+   * @param {Server} server
+   * @param {State} state
+   */
+  #sentinelConf(text, { sentinelPort }, { master, isTlsOnly }) {
+    // The Sentinels may monitor other masters too.
+    const name = lineValue(text, `sentinel monitor ${MASTER_NAME} `) ? MASTER_NAME : '\\S+';
+    const monitor = new RegExp(`^(sentinel monitor ${name}) \\S+ \\d+`, 'm');
+    const withMaster = text.replace(monitor, `$1 ${master.host} ${master.port}`);
+    if (!this.old) return withMaster;
+    return setLines(withMaster, {
+      port: isTlsOnly ? 0 : sentinelPort,
+      'tls-replication': isTlsOnly ? 'yes' : 'no',
+      'sentinel announce-port': isTlsOnly ? sentinelPort + this.tlsOffset : sentinelPort
+    });
+  }
+
+  /**
+   * Adds the variables of tls.env to app.env, or removes them.
+   * @param {string} text
+   * @param {boolean} withTls
+   */
+  #appEnv(text, withTls) {
+    const tlsLines = [...readFile('tls.env').matchAll(/^(\w+)=(.*)/gm)];
+    const tlsVariables = Object.fromEntries(tlsLines.map(([, name, value]) => [name, value]));
+    const otherLines = text.split('\n').filter((line) => !Object.hasOwn(tlsVariables, line.split('=')[0]));
+    const plainVariables = { JAMBONES_REDIS_SENTINELS: this.sentinels.map(toText).join() };
+    return setLines(otherLines.join('\n'), withTls ? tlsVariables : plainVariables, '=');
+  }
+}
+
+exports.DeploymentFolder = DeploymentFolder;
+exports.INSTALL_PENDING_FILE = INSTALL_PENDING_FILE;
+exports.MASTER_NAME = MASTER_NAME;
+exports.ROTATION_FILE = ROTATION_FILE;
+exports.confPath = confPath;
+exports.editFile = editFile;
+exports.lineValue = lineValue;
+exports.readFile = readFile;
+exports.setLines = setLines;
+exports.writeFiles = writeFiles;

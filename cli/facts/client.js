@@ -1,0 +1,43 @@
+'use strict';
+
+const { setTimeout: sleep } = require('node:timers/promises');
+const { Redis } = require('../../lib/client/redis');
+const { connectNow } = require('../connection/dial');
+
+/**
+ * Connects as an app would with these options, and reports the result.
+ * @param {any} options of the app
+ * @param {number} timeoutMs
+ * @returns {Promise<import('../shared/types').ClientFacts>}
+ */
+async function collectClient(options, timeoutMs) {
+  const client = new Redis({ ...options, lazyConnect: true });
+  client.on('error', () => {});
+
+  /** @type {string[]} */
+  const needless = [];
+  client.on('warning', (/** @type {any} */ { code, message }) => {
+    if (code === 'REDIS_PASSWORD_NOT_NEEDED') needless.push(message);
+  });
+  /** @type {string | undefined} */
+  let node;
+  client.on('node', (/** @type {string} */ address) => {
+    node = address;
+  });
+
+  const start = performance.now();
+  const timeoutError = { code: 'ETIMEDOUT', message: `the client was not ready within ${timeoutMs} ms` };
+  try {
+    const first = await Promise.race([connectNow(client), sleep(timeoutMs, timeoutError, { ref: false })]);
+    if (first === timeoutError) return { error: timeoutError };
+    const readyAfter = performance.now() - start;
+    return { readyAfter, node, needless, certificateExpiry: client.stats().certificateExpiry };
+  } catch (error) {
+    const { code, message } = /** @type {any} */ (error);
+    return { error: { code, message } };
+  } finally {
+    client.disconnect();
+  }
+}
+
+module.exports = { collectClient };

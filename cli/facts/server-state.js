@@ -1,0 +1,153 @@
+'use strict';
+
+// Interprets what Sentinels and nodes report. Sentinel flags are compared as whole words, because `master_down`
+// on a replica does not mean that the replica is down.
+
+/** @typedef {import('../shared/types').MonitoredInstance} MonitoredInstance */
+/** @typedef {import('../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../shared/types').ReplicaFacts} ReplicaFacts */
+
+const DOWN_FLAGS = new Set(['s_down', 'o_down', 'disconnected']);
+const FAILOVER_FLAGS = new Set(['failover_in_progress', 'force_failover', 'coordinated_failover']);
+
+/** Sentinels send a PING each second. */
+const MAX_PING_AGE_MS = 2000;
+/** Sentinels do not promote a replica that has missed five. */
+const MAX_SILENCE_MS = 5000;
+/** Sentinels send INFO every ten seconds, and do not promote a replica that has missed three. */
+const MAX_INFO_AGE_MS = 30_000;
+/** A replica lags if it exceeds one of these. It acknowledges its offset once a second. */
+const MAX_LAG_SECONDS = 5;
+const MAX_LAG_BYTES = 10 * 1024 * 1024;
+
+/**
+ * @param {Pick<MonitoredInstance, 'flags'>} instance
+ * @returns {boolean} whether the Sentinel cannot reach the instance
+ */
+const isLost = ({ flags }) => flags.some((flag) => DOWN_FLAGS.has(flag));
+
+/**
+ * @param {MonitoredInstance} instance
+ * @returns {boolean} whether the instance replied to a recent PING
+ */
+const isResponding = (instance) => !isLost(instance) && instance.silence < MAX_PING_AGE_MS;
+
+/**
+ * @param {MonitoredInstance} instance
+ * @returns {boolean} whether the Sentinel can count on the instance in a failover
+ */
+const isAvailable = (instance) => !isLost(instance) && !(instance.silence > MAX_SILENCE_MS);
+
+/**
+ * @param {MonitoredInstance} master
+ * @returns {string[]} the flags that indicate a current or imminent failover
+ */
+const signsOfFailover = ({ flags }) =>
+  flags.filter((flag) => DOWN_FLAGS.has(flag) || FAILOVER_FLAGS.has(flag));
+
+/**
+ * @param {SentinelFacts[]} sentinels
+ * @returns {boolean}
+ */
+const isFailoverNear = (sentinels) =>
+  sentinels.some(({ master }) => master !== undefined && signsOfFailover(master).length > 0);
+
+/** @param {SentinelFacts[]} sentinels */
+const isFailoverInProgress = (sentinels) =>
+  sentinels.some(({ master }) => master?.flags.some((flag) => FAILOVER_FLAGS.has(flag)));
+
+/**
+ * @param {{address: string, runId?: string}} one
+ * @param {{address: string, runId?: string}} other
+ */
+const isSameProcess = (one, other) =>
+  one.address === other.address || (one.runId !== undefined && one.runId === other.runId);
+
+/** @param {ReplicaFacts} replica */
+const lacksInfo = ({ infoAge = 0, isUnidentified }) => isUnidentified || infoAge > MAX_INFO_AGE_MS;
+
+/**
+ * @param {SentinelFacts} sentinel
+ * @returns {(replica: ReplicaFacts) => boolean} tests whether this Sentinel could promote a replica
+ */
+function candidateFor({ master }) {
+  // If the master is down, the link of each replica is down, and replicas can still be promoted.
+  const needsLink = !master || !isLost(master);
+  return (replica) =>
+    !isLost(replica) && !lacksInfo(replica) && replica.priority > 0 && (replica.link === 'ok' || !needsLink);
+}
+
+/**
+ * @param {SentinelFacts[]} sentinels
+ * @returns {boolean} whether a replica can be promoted, or the Sentinels may not list their replicas
+ */
+const hasCandidate = (sentinels) =>
+  sentinels.every(({ replicas }) => !replicas) ||
+  sentinels.some((sentinel) => sentinel.replicas?.some(candidateFor(sentinel)));
+
+/**
+ * @param {SentinelFacts[]} sentinels
+ * @param {string} address of a node or a Sentinel
+ * @returns {MonitoredInstance[]} what each Sentinel that monitors the address reports about it
+ */
+const viewsOf = (sentinels, address) =>
+  sentinels.flatMap(({ names, master, replicas = [], peers = [] }) => [
+    ...(master && names === address ? [master] : []),
+    ...[...replicas, ...peers].filter((instance) => instance.address === address)
+  ]);
+
+/**
+ * @param {SentinelFacts[]} sentinels
+ * @param {string} address of a node or a Sentinel
+ * @returns {boolean} whether every Sentinel that monitors the address can reach it
+ */
+function isReachedBySentinels(sentinels, address) {
+  const seen = viewsOf(sentinels, address);
+  return seen.length > 0 && seen.every(isResponding);
+}
+
+/**
+ * @param {import('../shared/types').NodeFacts} master
+ * @returns {number | undefined} undefined if INFO and ROLE are denied
+ */
+const onlineReplicas = ({ replicas, replicasInRole }) =>
+  replicas?.filter(({ state }) => state === 'online').length ?? replicasInRole;
+
+/** @param {Partial<import('../shared/types').NodeFacts>} node */
+const isNearMaxClients = ({ clients = 0, maxClients = 0 }) => maxClients > 0 && clients > maxClients * 0.8;
+
+/**
+ * Detects a cluster or a sharding proxy. If INFO does not show it, the error replies do.
+ * @param {import('../shared/types').NodeFacts} node
+ */
+const isCluster = ({ cluster, failed }) =>
+  cluster || /\b(?:MOVED|CLUSTERDOWN|CROSSSLOT)\b/.test(failed?.message ?? '');
+
+/**
+ * @param {import('../shared/types').NodeFacts} node
+ * @returns {string | undefined} the error code of the test write, or TIMEOUT, unless it was the ACL that denied it
+ */
+function writeErrorCode({ write }) {
+  if (write === undefined || write === 'OK' || write.startsWith('NOPERM')) return undefined;
+  return /no (?:reply|connection) within/.test(write) ? 'TIMEOUT' : write.split(' ')[0];
+}
+
+module.exports = {
+  MAX_LAG_BYTES,
+  MAX_LAG_SECONDS,
+  hasCandidate,
+  isAvailable,
+  isCluster,
+  isNearMaxClients,
+  isFailoverInProgress,
+  isFailoverNear,
+  isLost,
+  isReachedBySentinels,
+  isResponding,
+  isSameProcess,
+  lacksInfo,
+  onlineReplicas,
+  signsOfFailover,
+  viewsOf,
+  writeErrorCode
+};

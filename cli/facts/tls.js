@@ -1,0 +1,102 @@
+'use strict';
+
+const fs = require('node:fs');
+const net = require('node:net');
+const tls = require('node:tls');
+const { fromText, translated } = require('../shared/address');
+
+const TIMEOUT_MS = 2000;
+const DAY_MS = 86_400_000;
+
+/**
+ * @param {any} name of a certificate
+ * @returns {string | undefined}
+ */
+const commonName = (name) => name?.CN ?? name?.O;
+
+/**
+ * @param {any} certificate with its issuers; a root certificate is its own issuer
+ * @returns {string[]} the names of the CAs, ending with the root
+ */
+function chainOf(certificate) {
+  const names = [];
+  let link = certificate;
+  while (link.issuerCertificate && link.issuerCertificate !== link) {
+    link = link.issuerCertificate;
+    names.push(commonName(link.subject) ?? '?');
+  }
+  return names.length > 0 ? names : [commonName(certificate.issuer) ?? '?'];
+}
+
+/**
+ * @param {tls.TLSSocket} socket
+ * @param {string} host
+ * @returns {Partial<import('../shared/types').TlsFacts>}
+ */
+function inspect(socket, host) {
+  const certificate = socket.getPeerCertificate(true);
+  const code = socket.authorizationError;
+  const problem = tls.checkServerIdentity(host, certificate);
+  return {
+    ok: true,
+    authorized: socket.authorized,
+    // A string or an Error, depending on the kind of failure.
+    code: code ? String(/** @type {any} */ (code).code ?? code) : undefined,
+    protocol: socket.getProtocol() ?? undefined,
+    subject: commonName(certificate.subject),
+    names: certificate.subjectaltname,
+    issuer: commonName(certificate.issuer),
+    chain: chainOf(certificate),
+    validTo: certificate.valid_to,
+    daysLeft: Math.floor((Date.parse(certificate.valid_to) - Date.now()) / DAY_MS),
+    validFrom: certificate.valid_from,
+    checkedAt: new Date().toISOString().slice(0, 'YYYY-MM-DD'.length),
+    validAtInstallation: fs.statSync(__filename).ctimeMs < Date.parse(certificate.valid_to),
+    nameProblem: problem?.message
+  };
+}
+
+/**
+ * Reads the certificate of a server, even if it is not valid. Sends no command.
+ * @param {string} address
+ * @param {any} options of the app
+ * @returns {Promise<import('../shared/types').TlsFacts>}
+ */
+function collectTls(address, { tls: { ca, cert, key, servername: name } = {}, natMap = {} }) {
+  const { host, port } = translated(fromText(address), natMap);
+  const servername = net.isIP(name ?? host) ? undefined : (name ?? host);
+  const options = { host, port, ca, cert, key, servername, rejectUnauthorized: false };
+
+  return new Promise((resolve) => {
+    /** @type {tls.TLSSocket | undefined} */
+    let socket;
+    const settle = (/** @type {Partial<import('../shared/types').TlsFacts>} */ facts) => {
+      socket?.destroy();
+      resolve({ address, ok: false, ...facts });
+    };
+
+    try {
+      socket = tls.connect(options);
+    } catch (error) {
+      // OpenSSL rejects some client certificates that the client accepts, for example those with a short
+      // key.
+      settle({ failure: /** @type {Error} */ (error).message });
+      return;
+    }
+
+    socket.setTimeout(TIMEOUT_MS, () =>
+      settle({ failure: socket?.connecting ? 'ETIMEDOUT' : `no handshake within ${TIMEOUT_MS} ms` })
+    );
+    socket.once('error', (/** @type {any} */ error) => settle({ failure: error.code ?? error.message }));
+    socket.once('secureConnect', () => {
+      try {
+        settle(inspect(/** @type {tls.TLSSocket} */ (socket), name ?? host));
+      } catch (error) {
+        // The certificate may have no subject.
+        settle({ failure: /** @type {Error} */ (error).message });
+      }
+    });
+  });
+}
+
+module.exports = { collectTls };
