@@ -11,7 +11,7 @@ const { NODE_CASES, STANDALONE_CASES } = require('../support/doctor-node-cases')
 const { SENTINEL_CASES } = require('../support/doctor-sentinel-cases');
 
 /**
- * @param {() => import('../../cli/shared/types').Facts} healthy
+ * @param {() => import('../../cli/facts/types').Facts} healthy
  * @param {Record<string, any[]>} cases
  */
 function checkEach(healthy, cases) {
@@ -132,14 +132,14 @@ describe('the report', () => {
   const facts = healthyFacts();
   facts.sentinels[0].tilt = true;
   facts.configuration.variables = { JAMBONES_REDIS_SENTINELS: 'a' };
-  /** @param {import('../../cli/shared/types').Facts} about */
+  /** @param {import('../../cli/facts/types').Facts} about */
   const reportOn = (about) => {
     const findings = runChecks(about);
     return { facts: about, findings, verdict: verdict(about, findings) };
   };
   const report = reportOn(facts);
   const plain = coloursFor({}, {});
-  const textOn = (/** @type {import('../../cli/shared/types').Facts} */ about) =>
+  const textOn = (/** @type {import('../../cli/facts/types').Facts} */ about) =>
     toText(reportOn(about), plain);
 
   it('prints shared advice once, in lines of at most 80 columns', () => {

@@ -54,12 +54,19 @@ describe('Sentinel addresses that move', { concurrency: true }, () => {
 
   it('are followed if there are three', LONG, (t) => assertFollows(t, 3));
 
-  it('are followed if the ACL hides the state of the master', LONG, (t) => assertFollows(t, 3, HIDDEN, LOGIN));
+  it('are followed if the ACL hides the state of the master', LONG, (t) =>
+    assertFollows(t, 3, HIDDEN, LOGIN)
+  );
 
   for (const [what, count, others, choose] of [
     ['a lone Sentinel', 1, { sentinels: 1 }, (other) => other.sentinels],
     ['a server that is no Sentinel', 1, { sentinels: 1 }, (other) => other.nodes],
-    ['another deployment in a minority', 3, {}, (other, old) => [other.sentinels[0], ...old.sentinels.slice(1)]]
+    [
+      'another deployment in a minority',
+      3,
+      {},
+      (other, old) => [other.sentinels[0], ...old.sentinels.slice(1)]
+    ]
   ]) {
     it(`to ${what} do not keep the client from its restarted master`, async (t) => {
       const [old, other] = await Promise.all([

@@ -1,6 +1,6 @@
 'use strict';
 
-/** @typedef {import('../../cli/shared/types').Facts} Facts */
+/** @typedef {import('../../cli/facts/types').Facts} Facts */
 
 const MASTER = '10.0.0.1:6379';
 const REPLICAS = ['10.0.0.2:6379', '10.0.0.3:6379'];
@@ -9,7 +9,7 @@ const REACHED = { ok: true, ms: 2 };
 
 /**
  * @param {string} address
- * @returns {import('../../cli/shared/types').SentinelFacts}
+ * @returns {import('../../cli/facts/types').SentinelFacts}
  */
 function sentinel(address) {
   return {
@@ -55,7 +55,7 @@ function sentinel(address) {
 
 /**
  * @param {string} address
- * @returns {import('../../cli/shared/types').NodeFacts}
+ * @returns {import('../../cli/facts/types').NodeFacts}
  */
 function node(address) {
   const isMaster = address === MASTER;
@@ -100,7 +100,7 @@ function node(address) {
 
 /**
  * @param {string} address
- * @returns {import('../../cli/shared/types').TlsFacts}
+ * @returns {import('../../cli/facts/types').TlsFacts}
  */
 function tls(address) {
   return {

@@ -18,7 +18,7 @@ async function examine(env) {
 const TIMING = ['round-trip', 'sentinel-slow'];
 
 /**
- * @param {{findings: import('../../cli/shared/types').Finding[]}} report
+ * @param {{findings: import('../../cli/checks/types').Finding[]}} report
  * @returns {string[]} the warnings and failures, except those that depend on timing
  */
 const complaints = ({ findings }) =>

@@ -6,9 +6,9 @@ const { advisory, appFailure, ok, warning } = require('./finding');
 const { isCluster } = require('../facts/server-state');
 const { requirePasswordAdvice } = require('./password-advice');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('../facts/types').SentinelFacts} SentinelFacts */
 
 /** @param {string} [name] undefined if ACL WHOAMI is denied */
 const userText = (name) => (name ? `the user ${name}` : 'this user');
@@ -58,7 +58,7 @@ function checkSentinelAccess({ address, denied, subscribed }) {
 }
 
 /**
- * @param {import('../shared/types').NodeFacts} node whose commands were tried
+ * @param {import('../facts/types').NodeFacts} node whose commands were tried
  * @returns {Finding[]}
  */
 function checkCommands({ address, user, denied, databaseDenied, keysDenied, failed, write }) {
@@ -109,7 +109,7 @@ function checkCommands({ address, user, denied, databaseDenied, keysDenied, fail
 }
 
 /**
- * @param {import('../shared/types').NodeFacts} node
+ * @param {import('../facts/types').NodeFacts} node
  * @returns {Finding[]}
  */
 function checkClientCommands({ address, user, deniedAtParting = [] }) {
@@ -165,7 +165,7 @@ function checkDiagnosticAccess({ nodes, configuration }) {
     });
 }
 
-/** @param {{address: string, reach: import('../shared/types').Reach}} server */
+/** @param {{address: string, reach: import('../connection/types').Reach}} server */
 const isExposed = ({ address, reach }) => reach.ok && !isLoopback(fromText(address).host);
 
 /** @param {{address: string}[]} servers at least one */

@@ -4,9 +4,9 @@ const { appFailure, ok, warning } = require('./finding');
 const { isFailoverNear } = require('../facts/server-state');
 const { failoverOutlook } = require('./failover-outlook');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('../facts/types').SentinelFacts} SentinelFacts */
 
 /** Settings that should be equal on all Sentinels. */
 const SETTINGS = /** @type {const} */ ([

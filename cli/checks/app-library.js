@@ -26,8 +26,8 @@ function beforeSwap(variables, enablesTls) {
 }
 
 /**
- * @param {import('../shared/types').Facts} facts
- * @returns {import('../shared/types').Finding[]}
+ * @param {import('../facts/types').Facts} facts
+ * @returns {import('./types').Finding[]}
  */
 function checkAppLibrary({ app }) {
   if (!app?.library) return [];

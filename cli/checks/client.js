@@ -1,15 +1,16 @@
 'use strict';
 
 const { errorCodeUrl } = require('../shared/docs');
-const { appFailure, consequenceIf, counted, failoverFailure, ok, warning } = require('./finding');
+const { appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
+const { counted } = require('../terminal/text');
 const { messageWithCode } = require('../../lib/errors');
-const { onlineReplicas } = require('../facts/server-state');
+const { areAllUnreachable, onlineReplicas } = require('../facts/server-state');
 const { requirePasswordAdvice } = require('./password-advice');
 const { credentialVariables } = require('./settings');
-const { areAllUnreachable, rounded } = require('./connection-errors');
+const { rounded } = require('./connection-errors');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
 
 /** Setting up a phone call takes several consecutive round trips. */
 const MAX_ROUND_TRIP_MS = 20;

@@ -28,13 +28,13 @@ function quoted(word) {
 }
 
 /**
- * @param {import('../shared/types').Facts} facts
+ * @param {import('../facts/types').Facts} facts
  * @returns {string} the name of the master as the argument of a command
  */
 const nameArgument = ({ configuration: { masterName = '' } }) => quoted(masterName);
 
 /**
- * @param {import('../shared/types').Facts} facts
+ * @param {import('../facts/types').Facts} facts
  * @returns {string} the command that resets only this master. Its argument is a glob pattern
  */
 const resetCommand = ({ configuration: { masterName = '' } }) =>

@@ -2,10 +2,11 @@
 
 const { describeUnknownVariable } = require('../../lib/helpers/variables');
 const { toText } = require('../shared/address');
-const { appFailure, counted, ok, warning } = require('./finding');
+const { appFailure, ok, warning } = require('./finding');
+const { counted } = require('../terminal/text');
 
-/** @typedef {import('../shared/types').ConfigurationFacts} ConfigurationFacts */
-/** @typedef {import('../shared/types').Finding} Finding */
+/** @typedef {import('../connection/types').ConfigurationFacts} ConfigurationFacts */
+/** @typedef {import('./types').Finding} Finding */
 
 /** @type {Record<string, string>} */
 const LOGINS = {
@@ -114,7 +115,7 @@ function checkTlsSwitch({ tls, tlsFiles }) {
 }
 
 /**
- * @param {import('../shared/types').Facts} facts
+ * @param {import('../facts/types').Facts} facts
  * @returns {Finding[]}
  */
 function checkConfiguration({ configuration: facts, client }) {

@@ -5,12 +5,12 @@
 const { fromText } = require('../shared/address');
 const { DOCS, errorCodeUrl } = require('../shared/docs');
 const { messageWithCode } = require('../../lib/errors');
-const { isFailoverNear } = require('../facts/server-state');
+const { UNREACHABLE_CODE, isFailoverNear } = require('../facts/server-state');
 const { requirePasswordAdvice } = require('./password-advice');
 const { certificateNameAdvice, clientCertificateAdvice, credentialVariables } = require('./settings');
 
-/** @typedef {import('../shared/types').Reach} Reach */
-/** @typedef {import('../shared/types').ConfigurationFacts} ConfigurationFacts */
+/** @typedef {import('../connection/types').Reach} Reach */
+/** @typedef {import('../connection/types').ConfigurationFacts} ConfigurationFacts */
 
 /**
  * @typedef {object} Context what else is known about a server that could not be used
@@ -22,9 +22,6 @@ const { certificateNameAdvice, clientCertificateAdvice, credentialVariables } = 
  * @property {string} [announcedBy] the directive that sets the address, if the Sentinels can reach the server
  * @property {boolean} [isHostReached] a Sentinel on the same host replies, so the host is correct
  */
-
-/** The codes of errors in which nothing replied, so the address itself may be wrong. */
-const UNREACHABLE_CODE = /^(?:ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN)$/;
 
 const PROXY_ADVICE =
   'If a proxy, load balancer or service mesh sidecar listens on this address, check that it can reach Redis: ' +
@@ -164,7 +161,7 @@ function connectionAdvice({ code = '', message = '', dropped, holders }, context
 }
 
 /**
- * @param {import('../shared/types').ConnectionCount[]} counts
+ * @param {import('../connection/types').ConnectionCount[]} counts
  * @returns {string} the five largest
  */
 const connectionCountsText = (counts) =>
@@ -202,14 +199,7 @@ function connectionErrorText(address, { message = '', code, dropped, holders }, 
 }
 
 /**
- * @param {import('../shared/types').SentinelFacts[]} sentinels
- * @returns {boolean} whether no Sentinel replies, not even with an error
- */
-const areAllUnreachable = (sentinels) =>
-  sentinels.length > 0 && sentinels.every(({ reach }) => UNREACHABLE_CODE.test(reach.code ?? ''));
-
-/**
- * @param {import('../shared/types').SentinelFacts[]} sentinels
+ * @param {import('../facts/types').SentinelFacts[]} sentinels
  * @returns {string} the same sentence for each server that is down, so that the report can print it once
  */
 const resetAdvice = (sentinels) =>
@@ -223,8 +213,6 @@ const rounded = (ms) => (ms < 10 ? Math.round(ms * 10) / 10 : Math.round(ms));
 module.exports = {
   ADVICE_BY_CODE,
   PROXY_ADVICE,
-  UNREACHABLE_CODE,
-  areAllUnreachable,
   connectionAdvice,
   connectionCountsText,
   connectionErrorText,

@@ -6,7 +6,7 @@ const { hasCandidate, isFailoverInProgress, isLost } = require('../facts/server-
 const { majorityOf } = require('./majority');
 const { isMasterAReplica } = require('./monitored-replica');
 
-/** @typedef {import('../shared/types').Facts} Facts */
+/** @typedef {import('../facts/types').Facts} Facts */
 
 const RUN_AGAIN = 'Run this command again in 30 seconds.';
 const FAILOVER_NEAR = `A failover is in progress or about to start. ${RUN_AGAIN}`;

@@ -3,13 +3,14 @@
 // Settings that make a failover slow or fragile. The folder failover/ decides whether one would work.
 
 const { fromText, isLoopback } = require('../shared/address');
-const { advisory, counted, ok, warning } = require('./finding');
+const { advisory, ok, warning } = require('./finding');
+const { counted } = require('../terminal/text');
 const { nameArgument } = require('./commands');
 const { isSentinel, majorityOf } = require('./majority');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('../facts/types').SentinelFacts} SentinelFacts */
 
 /** Calls fail at least for this time when a master dies, so a longer one is probably a mistake. */
 const LONG_DOWN_AFTER_MS = 10_000;

@@ -6,7 +6,7 @@
 
 /**
  * @typedef {object} FindingProperties
- * @property {import('../shared/types').Topic} topic
+ * @property {import('./types').Topic} topic
  * @property {Harm} [harm] the worst result of the problem, by default `outage`. It orders the report
  * @property {'design' | 'doubt' | 'assumption'} [kind]
  *   - `design`: a warning that rarely explains a new problem, and is listed after the others of its harm

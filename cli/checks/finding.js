@@ -2,8 +2,8 @@
 
 const { FINDINGS } = require('./finding-table');
 
-/** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('../shared/types').FindingId} FindingId */
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('./types').FindingId} FindingId */
 /** @typedef {(id: FindingId, text: string, advice: string) => Finding} CreateProblem */
 
 /**
@@ -14,7 +14,7 @@ const propertiesOf = (id) => FINDINGS[id];
 
 /**
  * @param {FindingId} id
- * @param {import('../shared/types').Level} level
+ * @param {import('./types').Level} level
  * @param {Omit<Finding, 'id' | 'level' | 'topic'>} fields
  * @returns {Finding}
  */
@@ -68,19 +68,12 @@ const afterwards = (failure) => ({ ...failure, afterwards: true });
 /** @param {Finding} finding */
 const breaksFailover = (finding) => finding.concerns === 'failover' && !finding.afterwards;
 
-/**
- * @param {number} count
- * @param {string} noun
- */
-const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
-
 module.exports = {
   advisory,
   afterwards,
   appFailure,
   breaksFailover,
   consequenceIf,
-  counted,
   failoverFailure,
   harmOf,
   kindOf,

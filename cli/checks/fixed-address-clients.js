@@ -2,11 +2,12 @@
 
 // Findings about clients without Sentinel support, such as drachtio, mediajam and redis-cli.
 
-const { appFailure, counted, failoverFailure, ok, warning } = require('./finding');
+const { appFailure, failoverFailure, ok, warning } = require('./finding');
+const { counted } = require('../terminal/text');
 const { PAGE } = require('../facts/migration-progress');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
 
 const USE_PROXY =
   'Install the proxy on this host with ./servers.sh proxy HOST, ' +
@@ -14,7 +15,7 @@ const USE_PROXY =
   `See ${PAGE}`;
 
 /**
- * @param {import('../shared/types').FixedAddressClient} client
+ * @param {import('../facts/types').FixedAddressClient} client
  * @param {Facts} facts
  * @returns {Finding}
  */

@@ -18,12 +18,12 @@ const { checkFailoverReadiness } = require('./failover-readiness');
 const { checkClient, checkClocks, checkRoundTrips, checkWaitReplicas } = require('./client');
 const { checkOtherCertificates, checkTls } = require('./tls');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
 
 /**
  * @param {Facts} facts
- * @param {import('../shared/types').PlannedFailover} [planned] by default, the findings are about a failure of the master's host
+ * @param {import('./types').PlannedFailover} [planned] by default, the findings are about a failure of the master's host
  * @returns {Finding[]} the findings, which depend only on the facts
  */
 function runChecks(facts, planned) {

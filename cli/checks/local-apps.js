@@ -4,8 +4,8 @@
 
 const { warning } = require('./finding');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
 
 /**
  * @param {Facts} facts

@@ -1,8 +1,8 @@
 'use strict';
 
-const { counted } = require('./finding');
+const { counted } = require('../terminal/text');
 
-/** @typedef {import('../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../facts/types').SentinelFacts} SentinelFacts */
 
 /** @param {SentinelFacts} sentinel */
 const isSentinel = ({ reach, role }) => reach.ok && (role === undefined || role === 'sentinel');

@@ -3,9 +3,9 @@
 const { DOCS } = require('../shared/docs');
 const { advisory, consequenceIf, ok, warning } = require('./finding');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('../shared/types').NodeFacts} NodeFacts */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('../facts/types').NodeFacts} NodeFacts */
 
 const NEARLY_FULL_RATIO = 0.8;
 const MEGABYTE = 1024 * 1024;

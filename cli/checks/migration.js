@@ -4,9 +4,9 @@ const { PAGE } = require('../facts/migration-progress');
 const { appFailure, consequenceIf, failoverFailure, warning } = require('./finding');
 const { hasCandidate, isLost } = require('../facts/server-state');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('../shared/types').FindingId} FindingId */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('./types').FindingId} FindingId */
 /** @typedef {import('../facts/migration').MigrationFacts} MigrationFacts */
 /**
  * @typedef {{state: string, next: string, blocks?: boolean, explains?: FindingId[]}} Stage
@@ -94,7 +94,7 @@ function afterFailover({ nodes }, from) {
 
 /**
  * @param {Facts} facts
- * @param {import('../shared/types').NodeFacts} master
+ * @param {import('../facts/types').NodeFacts} master
  * @param {MigrationFacts} move
  * @returns {Stage}
  */

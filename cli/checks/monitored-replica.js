@@ -8,8 +8,8 @@ const { appFailure } = require('./finding');
 const { hasCandidate, isFailoverInProgress, isSameProcess } = require('../facts/server-state');
 const { nameArgument, resetCommand } = require('./commands');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').NodeFacts} NodeFacts */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('../facts/types').NodeFacts} NodeFacts */
 
 /**
  * @param {Facts} facts
@@ -81,7 +81,7 @@ function explain(chain, facts) {
 
 /**
  * @param {Facts} facts
- * @returns {import('../shared/types').Finding[]}
+ * @returns {import('./types').Finding[]}
  */
 function checkMonitoredReplica(facts) {
   if (!isMasterAReplica(facts)) return [];

@@ -2,19 +2,20 @@
 
 const { fromText } = require('../shared/address');
 const { DOCS } = require('../shared/docs');
-const { appFailure, consequenceIf, counted, failoverFailure, ok, warning } = require('./finding');
+const { appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
+const { counted } = require('../terminal/text');
 const {
   MAX_LAG_BYTES,
   MAX_LAG_SECONDS,
+  UNREACHABLE_CODE,
   isCluster,
-  isNearMaxClients,
   isFailoverNear,
   isLost,
+  isNearMaxClients,
   isReachedBySentinels,
   writeErrorCode
 } = require('../facts/server-state');
 const {
-  UNREACHABLE_CODE,
   connectionCountsText,
   connectionAdvice,
   connectionErrorText,
@@ -25,9 +26,9 @@ const { isMasterAReplica } = require('./monitored-replica');
 const { portVariable } = require('./settings');
 const { hasTlsFailure } = require('./tls');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('../shared/types').NodeFacts} NodeFacts */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('../facts/types').NodeFacts} NodeFacts */
 
 const OLDEST_MAJOR = 5;
 

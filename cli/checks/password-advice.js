@@ -4,7 +4,7 @@ const { DOCS } = require('../shared/docs');
 
 /**
  * With Sentinels, `requirepass` alone locks out the other servers.
- * @param {import('../shared/types').ConfigurationFacts} configuration
+ * @param {import('../connection/types').ConfigurationFacts} configuration
  * @param {boolean} isSentinel whether the server that lacks a password is a Sentinel
  * @param {string} [variable] with a password that the operator may unset instead
  * @returns {string} how to give the server a password, to continue a sentence

@@ -15,8 +15,8 @@ const UNIT = { configFile: '/etc/jambonz-redis/redis/redis.conf', restartDelayMs
 const ELECTION_MS = 2000;
 
 /**
- * @param {import('../shared/types').Facts} facts
- * @returns {import('../shared/types').Finding[]}
+ * @param {import('../facts/types').Facts} facts
+ * @returns {import('./types').Finding[]}
  */
 function checkQuickRestart({ sentinels, nodes }) {
   if (!sentinels.some(({ names }) => names)) return [];

@@ -1,22 +1,17 @@
 'use strict';
 
-const { appFailure, consequenceIf, counted, failoverFailure, ok, warning } = require('./finding');
+const { appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
+const { counted } = require('../terminal/text');
 const { isSentinel, majorityOf, majorityText } = require('./majority');
-const { isLost, isReachedBySentinels, signsOfFailover } = require('../facts/server-state');
-const {
-  areAllUnreachable,
-  resetAdvice,
-  connectionAdvice,
-  connectionErrorText,
-  rounded
-} = require('./connection-errors');
+const { areAllUnreachable, isLost, isReachedBySentinels, signsOfFailover } = require('../facts/server-state');
+const { resetAdvice, connectionAdvice, connectionErrorText, rounded } = require('./connection-errors');
 const { failoverOutlook } = require('./failover-outlook');
 const { isMasterAReplica } = require('./monitored-replica');
 const { hasTlsFailure } = require('./tls');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('../facts/types').SentinelFacts} SentinelFacts */
 
 /** Connecting is reported as slow if it takes this much longer than its round trips explain. */
 const MAX_CONNECT_OVERHEAD_MS = 400;
@@ -90,7 +85,7 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts, has
 }
 
 /**
- * @param {import('../shared/types').PeerFacts} peer of a Sentinel
+ * @param {import('../facts/types').PeerFacts} peer of a Sentinel
  * @param {SentinelFacts[]} sentinels
  * @returns {boolean} whether neither that Sentinel nor doctor can reach the peer
  */

@@ -2,7 +2,7 @@
 
 // Advice has to name the variable that the app really uses, and several settings can come from more than one.
 
-/** @typedef {import('../shared/types').ConfigurationFacts} ConfigurationFacts */
+/** @typedef {import('../connection/types').ConfigurationFacts} ConfigurationFacts */
 
 /**
  * @param {ConfigurationFacts} configuration

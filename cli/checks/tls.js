@@ -2,13 +2,14 @@
 
 const { DOCS } = require('../shared/docs');
 const { advisory, appFailure, ok, warning } = require('./finding');
-const { PROXY_ADVICE, UNREACHABLE_CODE } = require('./connection-errors');
+const { PROXY_ADVICE } = require('./connection-errors');
+const { UNREACHABLE_CODE } = require('../facts/server-state');
 const { certificateNameAdvice, clientCertificateAdvice, untrustedCaAdvice } = require('./settings');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('../shared/types').TlsFacts} TlsFacts */
-/** @typedef {import('../shared/types').ConfigurationFacts} ConfigurationFacts */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('../facts/types').TlsFacts} TlsFacts */
+/** @typedef {import('../connection/types').ConfigurationFacts} ConfigurationFacts */
 
 /** The same notice as in the apps' log. */
 const EXPIRY_WARNING_DAYS = 30;
@@ -103,7 +104,7 @@ function explainRejection(facts, configuration) {
 /**
  * The client's result decides. The certificate details come from Node.js, whose checks can differ.
  * @param {TlsFacts} facts
- * @param {import('../shared/types').Reach | undefined} reach of the client
+ * @param {import('../connection/types').Reach | undefined} reach of the client
  * @param {boolean} isSentinel
  * @param {ConfigurationFacts} configuration
  * @returns {Finding[]}

@@ -32,7 +32,7 @@ const PAIRS = /** @type {Record<string, string>} */ ({ [CERT_FILE]: KEY_FILE, [K
  */
 function readAll(env, read) {
   const rest = { ...env };
-  /** @type {import('../shared/types').ConfigurationFacts['problems']} */
+  /** @type {import('./types').ConfigurationFacts['problems']} */
   const problems = [];
   for (;;) {
     try {
@@ -118,7 +118,7 @@ function serversIn(given) {
 /**
  * Reads the environment as an app does. The options contain secrets, and the facts do not.
  * @param {Environment} given
- * @returns {{facts: import('../shared/types').ConfigurationFacts, options: any}} `options` is undefined if an app would
+ * @returns {{facts: import('./types').ConfigurationFacts, options: any}} `options` is undefined if an app would
  *   not start
  */
 function readConfiguration(given) {
@@ -131,7 +131,7 @@ function readConfiguration(given) {
   // A list that is only whitespace is an error, not a standalone Redis.
   const mode = set.JAMBONES_REDIS_SENTINELS || connection.value?.sentinels ? 'sentinel' : 'standalone';
 
-  const facts = /** @type {import('../shared/types').ConfigurationFacts} */ ({
+  const facts = /** @type {import('./types').ConfigurationFacts} */ ({
     mode,
     variables: maskedVariables(set),
     problems: [...connection.problems, ...lifetimes.problems],

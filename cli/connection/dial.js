@@ -51,7 +51,7 @@ const connectNow = (client) =>
 /**
  * Connects to a node or a Sentinel, without following a failover.
  * @param {Record<string, any>} options of `Redis`
- * @returns {Promise<{client?: any, reach: import('../shared/types').Reach}>}
+ * @returns {Promise<{client?: any, reach: import('./types').Reach}>}
  */
 async function dial(options) {
   const start = performance.now();
@@ -86,7 +86,7 @@ async function dial(options) {
 
 /**
  * @param {string[]} names one for each connection
- * @returns {import('../shared/types').ConnectionCount[]} sorted by count, in descending order
+ * @returns {import('./types').ConnectionCount[]} sorted by count, in descending order
  */
 function tally(names) {
   const counts = new Map();
@@ -96,8 +96,8 @@ function tally(names) {
 
 /**
  * @param {import('../shared/types').Address} server
- * @param {import('../shared/types').Reach} reach of the failed connection
- * @returns {Promise<Partial<import('../shared/types').Reach>>}
+ * @param {import('./types').Reach} reach of the failed connection
+ * @returns {Promise<Partial<import('./types').Reach>>}
  */
 async function diagnose(server, { code, message = '' }) {
   if (code === 'ETIMEDOUT' && /\bconnecting\b/.test(message))

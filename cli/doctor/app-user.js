@@ -14,9 +14,9 @@ const OPERATOR = 'operator';
 const APP = 'app';
 
 /**
- * @param {import('../shared/types').NodeFacts} master receives the permissions of the apps' user
+ * @param {import('../facts/types').NodeFacts} master receives the permissions of the apps' user
  * @param {any} options of the operator
- * @returns {Promise<import('../shared/types').AppsUser>}
+ * @returns {Promise<import('../connection/types').AppsUser>}
  */
 async function askAcl(master, options) {
   const { client } = await dial({ ...fromText(master.address), ...nodeAccess(options) });

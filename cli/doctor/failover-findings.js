@@ -5,8 +5,8 @@ const { DOCS } = require('../shared/docs');
 const { appFailure, failoverFailure, ok, warning } = require('../checks/finding');
 const { rounded } = require('../checks/connection-errors');
 
-/** @typedef {import('../shared/types').Finding} Finding */
-/** @typedef {import('../shared/types').FailoverFacts} FailoverFacts */
+/** @typedef {import('../checks/types').Finding} Finding */
+/** @typedef {import('../checks/types').FailoverFacts} FailoverFacts */
 
 /** SIP retransmits a request after half a second, so a shorter pause goes unnoticed. */
 const NOTICEABLE_PAUSE_MS = 500;

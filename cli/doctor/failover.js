@@ -14,8 +14,8 @@ const { checkPlannedFailover } = require('./failover-findings');
 const { linesOf } = require('./report');
 const { worstFirst } = require('./report/order');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').FailoverFacts} FailoverFacts */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('../checks/types').FailoverFacts} FailoverFacts */
 
 /** How long the test writer runs before and after the failover. */
 const STEADY_WRITING_MS = 500;
@@ -64,7 +64,7 @@ async function measure(facts, options, change) {
 }
 
 /**
- * @param {import('../shared/types').Finding[]} findings
+ * @param {import('../checks/types').Finding[]} findings
  * @param {{json?: boolean, failover?: FailoverFacts}} more
  */
 function show(findings, { json, failover }) {
@@ -74,7 +74,7 @@ function show(findings, { json, failover }) {
 }
 
 /**
- * @param {{facts: Facts, options: any, findings: import('../shared/types').Finding[]}} report of the checks that
+ * @param {{facts: Facts, options: any, findings: import('../checks/types').Finding[]}} report of the checks that
  *   ran before the failover
  * @param {{yes?: boolean, json?: boolean}} flags
  * @returns {Promise<number>} the exit code

@@ -20,8 +20,8 @@ const { roleIn } = require('../connection/replies');
 const { locate } = require('./running-app/file-system');
 
 /** @typedef {import('../shared/types').Address} Address */
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').FixedAddressClient} FixedAddressClient */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('../facts/types').FixedAddressClient} FixedAddressClient */
 
 const PROGRAMS = ['drachtio', 'mediajam', 'redis-cli', 'valkey-cli'];
 /** Where docs/operations/proxy.sh installs the configuration. */

@@ -15,8 +15,8 @@ const {
   startupSettings
 } = require('./running-app/settings');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').OutdatedPm2App} OutdatedPm2App */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('../facts/types').OutdatedPm2App} OutdatedPm2App */
 
 /**
  * @param {Record<string, unknown>} env

@@ -8,7 +8,7 @@ const { connectNow } = require('../connection/dial');
  * Connects as an app would with these options, and reports the result.
  * @param {any} options of the app
  * @param {number} timeoutMs
- * @returns {Promise<import('../shared/types').ClientFacts>}
+ * @returns {Promise<import('./types').ClientFacts>}
  */
 async function collectClient(options, timeoutMs) {
   const client = new Redis({ ...options, lazyConnect: true });

@@ -3,19 +3,18 @@
 const { isIP } = require('node:net');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { fromText, toText } = require('../shared/address');
-const { counted } = require('../checks/finding');
-const { areAllUnreachable } = require('../checks/connection-errors');
+const { counted } = require('../terminal/text');
 const { collectClient } = require('./client');
 const { readConfiguration } = require('../connection/configuration');
 const { TIMEOUT_MS } = require('../connection/dial');
 const { collectGroup } = require('./sentinel-group');
 const { addressesOf, nodesInUse } = require('../connection/local-sockets');
-const { isSameProcess } = require('./server-state');
+const { areAllUnreachable, isSameProcess } = require('./server-state');
 const { collectNode } = require('./node');
 const { collectPromotion } = require('./promotion');
 const { collectTls } = require('./tls');
 
-/** @typedef {import('../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('./types').SentinelFacts} SentinelFacts */
 /** @typedef {{address: string, expected: 'master' | 'replica' | 'any'}} ExpectedNode */
 
 /** Twice the number of round trips that a client needs to connect to the Sentinels and the master with TLS. */
@@ -28,7 +27,7 @@ const MAX_UPSTREAM_NODES = 5;
  * the Sentinels' hosts.
  * @param {import('../shared/types').Address[]} inUse
  * @param {any} options of the app
- * @returns {Promise<import('../shared/types').NodeFacts[]>} the master, if exactly one is found
+ * @returns {Promise<import('./types').NodeFacts[]>} the master, if exactly one is found
  */
 async function masterWithoutSentinels(inUse, options) {
   const onSentinelHosts = options.sentinels.flatMap(
@@ -63,7 +62,7 @@ function reportedNodes(sentinels) {
 /**
  * Replaces the Sentinels' link status, which can be ten seconds old, with the one that each replica has just
  * reported.
- * @param {import('../shared/types').Facts} facts
+ * @param {import('./types').Facts} facts
  */
 function refreshLinkStatus({ sentinels, nodes }) {
   for (const replica of sentinels.flatMap(({ replicas = [] }) => replicas)) {
@@ -74,9 +73,9 @@ function refreshLinkStatus({ sentinels, nodes }) {
 
 /**
  * The Sentinels may promote a replica with `replica-announced no`, although they do not list it.
- * @param {import('../shared/types').Facts} facts
+ * @param {import('./types').Facts} facts
  * @param {any} options of the app
- * @returns {Promise<import('../shared/types').NodeFacts[] | undefined>}
+ * @returns {Promise<import('./types').NodeFacts[] | undefined>}
  */
 async function collectUnannounced({ sentinels, nodes }, options) {
   if (!sentinels.some(({ master, replicas }) => master && replicas && master.replicas > replicas.length))
@@ -87,9 +86,9 @@ async function collectUnannounced({ sentinels, nodes }, options) {
 
 /**
  * If the Sentinels' master is a replica, follows its replication to a master, an unreachable node or a cycle.
- * @param {import('../shared/types').Facts} facts
+ * @param {import('./types').Facts} facts
  * @param {any} options of the app
- * @returns {Promise<import('../shared/types').NodeFacts[] | undefined>}
+ * @returns {Promise<import('./types').NodeFacts[] | undefined>}
  */
 async function collectUpstream({ nodes }, options) {
   const chain = nodes.filter(({ expected, follows }) => expected === 'master' && follows);
@@ -107,8 +106,8 @@ async function collectUpstream({ nodes }, options) {
 
 /**
  * Resolves the host names, because a Sentinel and a node on one host may be known by its name and by its address.
- * @param {import('../shared/types').Facts} facts
- * @returns {Promise<import('../shared/types').Facts['hosts']>}
+ * @param {import('./types').Facts} facts
+ * @returns {Promise<import('./types').Facts['hosts']>}
  */
 function resolveHosts({ sentinels, nodes }) {
   const servers = [...sentinels, ...sentinels.flatMap(({ peers = [] }) => peers), ...nodes];
@@ -120,7 +119,7 @@ function resolveHosts({ sentinels, nodes }) {
 
 /**
  * Tries TLS with each server that closed a plain-text connection.
- * @param {import('../shared/types').Facts} facts
+ * @param {import('./types').Facts} facts
  * @param {any} options of the app
  */
 async function findTlsServers({ sentinels, nodes }, options) {
@@ -145,12 +144,12 @@ async function findTlsServers({ sentinels, nodes }, options) {
  * @param {(step: string) => void} [onProgress] receives a description of each step
  * @param {string} [pid] of the app whose environment this is
  * @param {any} [operator] options with credentials that may read more than those in `env`
- * @returns {Promise<{facts: import('../shared/types').Facts, options: any}>} the options contain secrets, and the facts
+ * @returns {Promise<{facts: import('./types').Facts, options: any}>} the options contain secrets, and the facts
  *   do not
  */
 async function collect(env, onProgress = () => {}, pid = undefined, operator = undefined) {
   const { facts: configuration, options } = readConfiguration(env);
-  /** @type {import('../shared/types').Facts} */
+  /** @type {import('./types').Facts} */
   const facts = { configuration, sentinels: [], nodes: [], tls: [], speaksTls: [] };
   if (!options) return { facts, options };
 

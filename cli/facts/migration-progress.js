@@ -5,7 +5,7 @@
 const { fromText } = require('../shared/address');
 const { parseFields, toObject } = require('../connection/replies');
 const { DOCS } = require('../shared/docs');
-const { counted } = require('../checks/finding');
+const { counted } = require('../terminal/text');
 
 /** @typedef {Record<string, string>} Connection a line of CLIENT LIST */
 

@@ -8,7 +8,7 @@ const { ask, dial, nodeAccess, roundTrip, tally } = require('../connection/dial'
 const { infoWhileLoading } = require('./loading');
 const { collectMigration, oldRedisAt } = require('./migration');
 
-/** @typedef {import('../shared/types').NodeFacts} NodeFacts */
+/** @typedef {import('./types').NodeFacts} NodeFacts */
 
 /** @param {string | undefined} value */
 const toNumber = (value) => (value === undefined || value === '' ? undefined : Number(value));

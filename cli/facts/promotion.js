@@ -8,8 +8,8 @@ const { ask, dial, nodeAccess, sentinelAccess } = require('../connection/dial');
 const { parseInfo, toObject } = require('../connection/replies');
 const { hasPassword, mayRun, readUser, sentinelUsers } = require('./acl');
 
-/** @typedef {import('../shared/types').PromotionFacts} PromotionFacts */
-/** @typedef {import('../shared/types').Denial} Denial */
+/** @typedef {import('./types').PromotionFacts} PromotionFacts */
+/** @typedef {import('./types').Denial} Denial */
 /** @typedef {{user: string, password: string}} Login `masteruser` and `masterauth`, which may be empty */
 
 /** A Sentinel selects a replica, and confirms its promotion, with INFO. */
@@ -148,7 +148,7 @@ async function refusedReplicas(client, others) {
 
 /**
  * Runs `use` with a connection to each server that is still reachable.
- * @template {{address: string, reach: import('../shared/types').Reach}} Server
+ * @template {{address: string, reach: import('../connection/types').Reach}} Server
  * @param {Server[]} servers
  * @param {object} access
  * @param {(connected: {server: Server, client: any}[]) => Promise<unknown>} use
@@ -169,7 +169,7 @@ async function withConnections(servers, access, use) {
 }
 
 /**
- * @param {{server: import('../shared/types').NodeFacts, client: any}[]} nodes receive `promotion`
+ * @param {{server: import('./types').NodeFacts, client: any}[]} nodes receive `promotion`
  * @param {Record<string, string[]>} transaction the commands that accompany SLAVEOF
  */
 async function examineNodes(nodes, transaction) {
@@ -205,7 +205,7 @@ async function examineNodes(nodes, transaction) {
 
 /**
  * Adds `promotion` to the nodes, and `votesDenied` to the Sentinels.
- * @param {import('../shared/types').Facts} facts
+ * @param {import('./types').Facts} facts
  * @param {any} options with the credentials that may read the most
  */
 async function collectPromotion({ nodes, unannounced = [], sentinels }, options) {

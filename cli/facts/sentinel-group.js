@@ -7,7 +7,7 @@ const { fromText, toText } = require('../shared/address');
 const { addressesOf } = require('../connection/local-sockets');
 const { collectSentinel } = require('./sentinel');
 
-/** @typedef {import('../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('./types').SentinelFacts} SentinelFacts */
 
 /**
  * Merges entries with the same run id, because one Sentinel has one vote however many addresses it has.
@@ -29,7 +29,7 @@ function distinct(sentinels) {
 /**
  * Sentinels know each other by id and IP address, but configurations may use host names.
  * @param {SentinelFacts} sentinel
- * @returns {Promise<(peer: import('../shared/types').PeerFacts) => boolean>} whether a peer is this Sentinel
+ * @returns {Promise<(peer: import('./types').PeerFacts) => boolean>} whether a peer is this Sentinel
  */
 async function peerMatcher({ address, id }) {
   const { host, port } = fromText(address);
@@ -56,8 +56,9 @@ function foreignSentinels(named, knows) {
  * @returns {Promise<{sentinels: SentinelFacts[], strangers: SentinelFacts[]}>}
  */
 async function collectGroup(options) {
-  const ask = (/** @type {boolean} */ configured) => (/** @type {import('../shared/types').Address} */ address) =>
-    collectSentinel(address, options, configured);
+  const ask =
+    (/** @type {boolean} */ configured) => (/** @type {import('../shared/types').Address} */ address) =>
+      collectSentinel(address, options, configured);
   const listed = distinct(await Promise.all(options.sentinels.map(ask(true))));
 
   // Set aside the listed Sentinels that belong to another deployment.

@@ -5,7 +5,7 @@ const { addressOf, flagsOf, instancesIn, parseInfo, roleIn, toObject } = require
 const { ask, dial, roundTrip, sentinelAccess } = require('../connection/dial');
 const { until } = require('../shared/until');
 
-/** @typedef {import('../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('./types').SentinelFacts} SentinelFacts */
 
 /** The patterns that the client subscribes to. */
 const EVENTS = ['+*', '-*'];

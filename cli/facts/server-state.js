@@ -3,9 +3,12 @@
 // Interprets what Sentinels and nodes report. Sentinel flags are compared as whole words, because `master_down`
 // on a replica does not mean that the replica is down.
 
-/** @typedef {import('../shared/types').MonitoredInstance} MonitoredInstance */
-/** @typedef {import('../shared/types').SentinelFacts} SentinelFacts */
-/** @typedef {import('../shared/types').ReplicaFacts} ReplicaFacts */
+/** @typedef {import('./types').MonitoredInstance} MonitoredInstance */
+/** @typedef {import('./types').SentinelFacts} SentinelFacts */
+/** @typedef {import('./types').ReplicaFacts} ReplicaFacts */
+
+/** The codes of errors in which nothing replied, so the address itself may be wrong. */
+const UNREACHABLE_CODE = /^(?:ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN)$/;
 
 const DOWN_FLAGS = new Set(['s_down', 'o_down', 'disconnected']);
 const FAILOVER_FLAGS = new Set(['failover_in_progress', 'force_failover', 'coordinated_failover']);
@@ -107,24 +110,24 @@ function isReachedBySentinels(sentinels, address) {
 }
 
 /**
- * @param {import('../shared/types').NodeFacts} master
+ * @param {import('./types').NodeFacts} master
  * @returns {number | undefined} undefined if INFO and ROLE are denied
  */
 const onlineReplicas = ({ replicas, replicasInRole }) =>
   replicas?.filter(({ state }) => state === 'online').length ?? replicasInRole;
 
-/** @param {Partial<import('../shared/types').NodeFacts>} node */
+/** @param {Partial<import('./types').NodeFacts>} node */
 const isNearMaxClients = ({ clients = 0, maxClients = 0 }) => maxClients > 0 && clients > maxClients * 0.8;
 
 /**
  * Detects a cluster or a sharding proxy. If INFO does not show it, the error replies do.
- * @param {import('../shared/types').NodeFacts} node
+ * @param {import('./types').NodeFacts} node
  */
 const isCluster = ({ cluster, failed }) =>
   cluster || /\b(?:MOVED|CLUSTERDOWN|CROSSSLOT)\b/.test(failed?.message ?? '');
 
 /**
- * @param {import('../shared/types').NodeFacts} node
+ * @param {import('./types').NodeFacts} node
  * @returns {string | undefined} the error code of the test write, or TIMEOUT, unless it was the ACL that denied it
  */
 function writeErrorCode({ write }) {
@@ -132,9 +135,18 @@ function writeErrorCode({ write }) {
   return /no (?:reply|connection) within/.test(write) ? 'TIMEOUT' : write.split(' ')[0];
 }
 
+/**
+ * @param {SentinelFacts[]} sentinels
+ * @returns {boolean} whether no Sentinel replies, not even with an error
+ */
+const areAllUnreachable = (sentinels) =>
+  sentinels.length > 0 && sentinels.every(({ reach }) => UNREACHABLE_CODE.test(reach.code ?? ''));
+
 module.exports = {
   MAX_LAG_BYTES,
   MAX_LAG_SECONDS,
+  UNREACHABLE_CODE,
+  areAllUnreachable,
   hasCandidate,
   isAvailable,
   isCluster,

@@ -31,7 +31,7 @@ function chainOf(certificate) {
 /**
  * @param {tls.TLSSocket} socket
  * @param {string} host
- * @returns {Partial<import('../shared/types').TlsFacts>}
+ * @returns {Partial<import('./types').TlsFacts>}
  */
 function inspect(socket, host) {
   const certificate = socket.getPeerCertificate(true);
@@ -60,7 +60,7 @@ function inspect(socket, host) {
  * Reads the certificate of a server, even if it is not valid. Sends no command.
  * @param {string} address
  * @param {any} options of the app
- * @returns {Promise<import('../shared/types').TlsFacts>}
+ * @returns {Promise<import('./types').TlsFacts>}
  */
 function collectTls(address, { tls: { ca, cert, key, servername: name } = {}, natMap = {} }) {
   const { host, port } = translated(fromText(address), natMap);
@@ -70,7 +70,7 @@ function collectTls(address, { tls: { ca, cert, key, servername: name } = {}, na
   return new Promise((resolve) => {
     /** @type {tls.TLSSocket | undefined} */
     let socket;
-    const settle = (/** @type {Partial<import('../shared/types').TlsFacts>} */ facts) => {
+    const settle = (/** @type {Partial<import('./types').TlsFacts>} */ facts) => {
       socket?.destroy();
       resolve({ address, ok: false, ...facts });
     };

@@ -10,8 +10,8 @@ const { replicationOf, roleOf } = require('../connection/instance');
 const { until } = require('../shared/until');
 const { appAccessProblems } = require('./app-access');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('../checks/types').Finding} Finding */
 /** @typedef {import('./topology').Topology} Topology */
 /** @typedef {import('../connection/instance').Instance} Instance */
 

@@ -9,8 +9,8 @@ const { Topology } = require('./topology');
 const { withPreferredReplica } = require('./replica-priority');
 const { until } = require('../shared/until');
 
-/** @typedef {import('../shared/types').Facts} Facts */
-/** @typedef {import('../shared/types').Finding} Finding */
+/** @typedef {import('../facts/types').Facts} Facts */
+/** @typedef {import('../checks/types').Finding} Finding */
 /** @typedef {import('../connection/instance').Instance} Instance */
 
 /**

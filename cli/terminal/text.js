@@ -39,4 +39,10 @@ function paragraph(text, head = '', unbroken = undefined) {
   return lines.join('\n');
 }
 
-module.exports = { lineWidth, paragraph, visibleJson };
+/**
+ * @param {number} count
+ * @param {string} noun
+ */
+const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+module.exports = { counted, lineWidth, paragraph, visibleJson };

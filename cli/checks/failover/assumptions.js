@@ -10,8 +10,8 @@ const { sharedHosts } = require('../failover-readiness');
 const { CHAINED_REPLICA } = require('./followers');
 const { AUTH_PASS } = require('./role-change');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
-/** @typedef {import('../../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../types').Finding} Finding */
+/** @typedef {import('../../facts/types').SentinelFacts} SentinelFacts */
 /** @typedef {import('./scene').Scene} Scene */
 
 /** @param {SentinelFacts} sentinel */
@@ -22,7 +22,7 @@ function usesNames({ resolvesNames, names, replicas = [], peers = [] }) {
 
 /**
  * @param {string[]} subjects the conditions that doctor could not read
- * @param {import('../../shared/types').Facts} facts
+ * @param {import('../../facts/types').Facts} facts
  * @returns {string} those conditions, and the least intrusive way to check them
  */
 function uncheckedText(subjects, { configuration }) {

@@ -1,6 +1,6 @@
 'use strict';
 
-/** @typedef {import('../../shared/types').Denial} Denial */
+/** @typedef {import('../../facts/types').Denial} Denial */
 
 /** The subject in the list of unchecked conditions. */
 const PERMISSIONS = "the Sentinels' permissions";
@@ -8,7 +8,7 @@ const PERMISSIONS = "the Sentinels' permissions";
 /**
  * Each Sentinel may log in as another user.
  * @param {Denial[] | undefined} denials of a node or a Sentinel
- * @param {import('../../shared/types').SentinelFacts} sentinel
+ * @param {import('../../facts/types').SentinelFacts} sentinel
  * @returns {Denial[]} those that apply to this Sentinel, or may apply
  */
 const deniedTo = (denials, { id }) =>

@@ -4,15 +4,16 @@
 // if that quorum, and the majority of all Sentinels that it knows, vote for it (`sentinelGetLeader`).
 
 const { fromText } = require('../../shared/address');
-const { advisory, consequenceIf, counted, failoverFailure, ok, warning } = require('../finding');
+const { advisory, consequenceIf, failoverFailure, ok, warning } = require('../finding');
+const { counted } = require('../../terminal/text');
 const { isAvailable, isLost, isResponding } = require('../../facts/server-state');
 const { nameArgument } = require('../commands');
 const { resetAdvice } = require('../connection-errors');
 const { isSentinel, majorityOf, majorityText } = require('../majority');
 const { PERMISSIONS, deniedTo, rulesFor } = require('./denials');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
-/** @typedef {import('../../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../types').Finding} Finding */
+/** @typedef {import('../../facts/types').SentinelFacts} SentinelFacts */
 /** @typedef {import('./scene').Scene} Scene */
 
 /**

@@ -9,8 +9,8 @@ const { roleChangeFailures } = require('./role-change');
 const { replicasSeenBy } = require('./selection');
 const { aliasesOf, failsWithMaster } = require('./topology');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
-/** @typedef {import('../../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../types').Finding} Finding */
+/** @typedef {import('../../facts/types').SentinelFacts} SentinelFacts */
 /** @typedef {import('./scene').Scene} Scene */
 
 /** Begins a subject in the list of unchecked conditions. */
@@ -41,7 +41,7 @@ function refusalOf(successor, address, scene) {
 }
 
 /**
- * @param {import('../../shared/types').ReplicaFacts} replica
+ * @param {import('../../facts/types').ReplicaFacts} replica
  * @param {SentinelFacts} leader
  * @param {Scene} scene
  * @returns {string | undefined} why the leader cannot give it a new master

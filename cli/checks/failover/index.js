@@ -18,8 +18,8 @@ const { describeReplicas, select } = require('./selection');
 const { checkTopology, isUnfit } = require('./topology');
 const { checkWrites } = require('./writes');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
-/** @typedef {import('../../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../types').Finding} Finding */
+/** @typedef {import('../../facts/types').SentinelFacts} SentinelFacts */
 
 /**
  * @typedef {object} Prediction
@@ -55,8 +55,8 @@ const distinct = (findings) =>
   findings.filter(({ text }, i) => findings.findIndex((other) => other.text === text) === i);
 
 /**
- * @param {import('../../shared/types').Facts} facts
- * @param {import('../../shared/types').PlannedFailover} [planned] plays a planned failover, in which no host fails
+ * @param {import('../../facts/types').Facts} facts
+ * @param {import('../types').PlannedFailover} [planned] plays a planned failover, in which no host fails
  * @returns {Prediction} which depends only on the arguments
  */
 function playFailover(facts, planned) {

@@ -6,9 +6,9 @@ const { advisory, afterwards, failoverFailure } = require('../finding');
 const { nameArgument } = require('../commands');
 const { PERMISSIONS, deniedTo, rulesFor } = require('./denials');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
-/** @typedef {import('../../shared/types').NodeFacts} NodeFacts */
-/** @typedef {import('../../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../types').Finding} Finding */
+/** @typedef {import('../../facts/types').NodeFacts} NodeFacts */
+/** @typedef {import('../../facts/types').SentinelFacts} SentinelFacts */
 /** @typedef {import('./scene').Scene} Scene */
 
 const AUTH_PASS = "the Sentinels' auth-pass after a password change at run time";

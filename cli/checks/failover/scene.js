@@ -2,8 +2,8 @@
 
 const { fromText } = require('../../shared/address');
 
-/** @typedef {import('../../shared/types').PeerFacts} PeerFacts */
-/** @typedef {import('../../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../../facts/types').PeerFacts} PeerFacts */
+/** @typedef {import('../../facts/types').SentinelFacts} SentinelFacts */
 
 /** The deployment at the moment when its master fails. */
 class Scene {
@@ -11,8 +11,8 @@ class Scene {
   unchecked = new Set();
 
   /**
-   * @param {import('../../shared/types').Facts} facts with a Sentinel that monitors the master
-   * @param {import('../../shared/types').PlannedFailover} [planned]
+   * @param {import('../../facts/types').Facts} facts with a Sentinel that monitors the master
+   * @param {import('../types').PlannedFailover} [planned]
    */
   constructor(facts, planned) {
     this.facts = facts;

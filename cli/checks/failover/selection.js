@@ -3,15 +3,16 @@
 // The leader selects a replica by its own view of them (`sentinelSelectSlave`): the one with the lowest priority
 // number, and then with the highest offset. Offsets change, so each linked replica with that priority may be selected.
 
-const { advisory, consequenceIf, counted, failoverFailure, ok, warning } = require('../finding');
+const { advisory, consequenceIf, failoverFailure, ok, warning } = require('../finding');
+const { counted } = require('../../terminal/text');
 const { isAvailable, isLost, lacksInfo } = require('../../facts/server-state');
 const { resetAdvice } = require('../connection-errors');
 const { DEMOTION_ADVICE } = require('../failover-outlook');
 const { failsWithMaster, isForeign, isUnfit } = require('./topology');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
-/** @typedef {import('../../shared/types').ReplicaFacts} ReplicaFacts */
-/** @typedef {import('../../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../types').Finding} Finding */
+/** @typedef {import('../../facts/types').ReplicaFacts} ReplicaFacts */
+/** @typedef {import('../../facts/types').SentinelFacts} SentinelFacts */
 /** @typedef {import('./scene').Scene} Scene */
 
 /**
@@ -65,7 +66,7 @@ function replicasSeenBy(sentinel, scene) {
     return scene.masterNode?.followers?.map((address) => assumedView(address, DEFAULT_PRIORITY));
 
   // A planned failover manages only the replicas that the Sentinels list.
-  const priorityOf = (/** @type {import('../../shared/types').NodeFacts} */ { priority = 0 }) =>
+  const priorityOf = (/** @type {import('../../facts/types').NodeFacts} */ { priority = 0 }) =>
     scene.isPlanned ? 0 : priority;
   const unannounced = (scene.facts.unannounced ?? []).map((node) =>
     assumedView(node.address, priorityOf(node))

@@ -8,8 +8,8 @@ const { advisory, failoverFailure, warning } = require('../finding');
 const { isAvailable, isSameProcess } = require('../../facts/server-state');
 const { resetCommand } = require('../commands');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
-/** @typedef {import('../../shared/types').NodeFacts} NodeFacts */
+/** @typedef {import('../types').Finding} Finding */
+/** @typedef {import('../../facts/types').NodeFacts} NodeFacts */
 /** @typedef {import('./scene').Scene} Scene */
 
 /**

@@ -2,10 +2,11 @@
 
 // A replica ignores several limits that make it reject writes as a master (`processCommand` in server.c).
 
-const { advisory, counted, failoverFailure } = require('../finding');
+const { advisory, failoverFailure } = require('../finding');
+const { counted } = require('../../terminal/text');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
-/** @typedef {import('../../shared/types').NodeFacts} NodeFacts */
+/** @typedef {import('../types').Finding} Finding */
+/** @typedef {import('../../facts/types').NodeFacts} NodeFacts */
 /** @typedef {import('./followers').Followers} Followers */
 /** @typedef {import('./scene').Scene} Scene */
 

@@ -1,8 +1,8 @@
 'use strict';
 
 const { escapeControlChars } = require('../../../lib/escape-control-chars');
-const { paragraph } = require('../../terminal/text');
-const { counted, kindOf } = require('../../checks/finding');
+const { counted, paragraph } = require('../../terminal/text');
+const { kindOf } = require('../../checks/finding');
 const { COMMAND } = require('../../checks/commands');
 const { isDoubt } = require('../../checks/failover');
 const { migrationHint } = require('../../checks/migration');
@@ -11,11 +11,11 @@ const { worstFirst } = require('./order');
 const { overview } = require('./overview');
 const { withoutRepeatedAdvice } = require('./repeated-advice');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
+/** @typedef {import('../../checks/types').Finding} Finding */
 /** @typedef {import('../../terminal/colours').Colours} Colours */
 /** @typedef {{works: boolean | null, survives: boolean | null}} Verdict */
 
-/** @type {Record<import('../../shared/types').Topic, string>} */
+/** @type {Record<import('../../checks/types').Topic, string>} */
 const TITLES = {
   configuration: 'Configuration',
   sentinels: 'Sentinels',
@@ -132,7 +132,7 @@ function details(findings, variables, colours) {
 
 /**
  * Formats the verdict, the table of servers and the problems, and with `verbose` all other findings too.
- * @param {{facts: import('../../shared/types').Facts, findings: Finding[], verdict: Verdict}} report
+ * @param {{facts: import('../../facts/types').Facts, findings: Finding[], verdict: Verdict}} report
  * @param {Colours} colours
  * @param {{verbose?: boolean}} [options]
  */

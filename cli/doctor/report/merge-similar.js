@@ -2,7 +2,7 @@
 
 const { severityOf } = require('./order');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
+/** @typedef {import('../../checks/types').Finding} Finding */
 /** @typedef {{words: string[], severity: import('./order').Severity, at?: number, others: string[]}} Statement */
 
 /**

@@ -2,8 +2,8 @@
 
 const { harmOf, kindOf } = require('../../checks/finding');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
-/** @typedef {import('../../shared/types').Level | 'advisory'} Severity */
+/** @typedef {import('../../checks/types').Finding} Finding */
+/** @typedef {import('../../checks/types').Level | 'advisory'} Severity */
 
 /** @type {Severity[]} */
 const SEVERITIES = ['failure', 'warning', 'advisory', 'ok'];

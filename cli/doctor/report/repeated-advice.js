@@ -4,7 +4,7 @@
 
 const { ADVICE_BY_CODE, resetAdvice } = require('../../checks/connection-errors');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
+/** @typedef {import('../../checks/types').Finding} Finding */
 
 /**
  * @param {Finding[]} findings
@@ -27,7 +27,7 @@ function sayOnce(findings, passage, replacement) {
 /**
  * Shortens the advice about servers that are down, which one stopped host adds to several findings.
  * @param {Finding[]} findings in the order of the report
- * @param {import('../../shared/types').Facts} facts
+ * @param {import('../../facts/types').Facts} facts
  * @returns {Finding[]}
  */
 function withoutRepeatedAdvice(findings, { sentinels }) {

@@ -15,8 +15,8 @@ const { connectionVariables } = require('./settings');
 const { trySwap } = require('./swap-trial');
 
 /** @typedef {import('../../shared/types').Address} Address */
-/** @typedef {import('../../shared/types').BlindSpot} BlindSpot */
-/** @typedef {import('../../shared/types').Facts} Facts */
+/** @typedef {import('../../facts/types').BlindSpot} BlindSpot */
+/** @typedef {import('../../facts/types').Facts} Facts */
 /** @typedef {import('.').RunningApp} RunningApp */
 /** @typedef {Facts['nodes'][number] | Facts['sentinels'][number]} Server */
 

@@ -22,7 +22,7 @@ const { isRedisVariable, settingsOf } = require('./settings');
  * @property {Record<string, string>} variables those that doctor takes over, with paths that it can read
  * @property {Record<string, string>} variablesAfterSwap the same, with those that realtimedb-helpers ignores
  * @property {string[]} nodeFlags the options of Node.js that affect a connection
- * @property {import('../../shared/types').AppLibrary} [library] if the app does not run this package
+ * @property {import('../../facts/types').AppLibrary} [library] if the app does not run this package
  */
 
 /** Node.js reads these variables only when it starts. */

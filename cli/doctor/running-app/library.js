@@ -9,7 +9,7 @@ const { commandLineOf, ifReadable, readProc } = require('../../shared/processes'
 const { locate, workingDirectoryOf } = require('./file-system');
 const { hasAddon, isNodeApp } = require('./find-app');
 
-/** @typedef {import('../../shared/types').AppLibrary} AppLibrary */
+/** @typedef {import('../../facts/types').AppLibrary} AppLibrary */
 /** @typedef {{pid: string, settings: import('./settings').Settings}} Process */
 
 const HELPERS = '@jambonz/realtimedb-helpers';

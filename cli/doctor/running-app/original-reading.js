@@ -48,7 +48,7 @@ function isUsable(name, value) {
 
 /**
  * @param {Variables} given the app's variables
- * @returns {{variables: Variables, differences: import('../../shared/types').ReadingDifferences}} `variables` give
+ * @returns {{variables: Variables, differences: import('../../facts/types').ReadingDifferences}} `variables` give
  *   this package the settings that realtimedb-helpers has. An unusable value has no equivalent, and is kept
  */
 function readAsOriginal(given) {

@@ -13,8 +13,8 @@ const SLOWDOWN = 3;
 /**
  * Connects as the app would after the swap.
  * @param {import('.').RunningApp} app which is connected
- * @param {import('../../shared/types').Facts} facts collected with the variables as the app reads them now
- * @returns {Promise<import('../../shared/types').AppLibrary['swapProblem']>}
+ * @param {import('../../facts/types').Facts} facts collected with the variables as the app reads them now
+ * @returns {Promise<import('../../facts/types').AppLibrary['swapProblem']>}
  */
 async function trySwap({ variables, variablesAfterSwap, library }, { client }) {
   const readyAfter = client?.readyAfter;

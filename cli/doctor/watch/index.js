@@ -9,8 +9,8 @@ const { isProblem } = require('../report');
 const { Screen } = require('./screen');
 const { watchSentinel } = require('./sentinels');
 
-/** @typedef {import('../../shared/types').Finding} Finding */
-/** @typedef {{facts: import('../../shared/types').Facts, findings: Finding[], exitCode: number, options: any}} Report */
+/** @typedef {import('../../checks/types').Finding} Finding */
+/** @typedef {{facts: import('../../facts/types').Facts, findings: Finding[], exitCode: number, options: any}} Report */
 
 const STATE_INTERVAL_MS = 50;
 const STATUS_INTERVAL_MS = 1000;

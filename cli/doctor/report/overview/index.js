@@ -10,7 +10,7 @@ const { sentinelRows } = require('./sentinels');
 const HEADINGS = ['server', 'role', 'state', 'version'];
 
 /**
- * @param {import('../../../shared/types').Facts} facts
+ * @param {import('../../../facts/types').Facts} facts
  * @param {import('../../../terminal/colours').Colours} colours
  * @returns {string[]} the lines of the table, or none if doctor knows no server
  */

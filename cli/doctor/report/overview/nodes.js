@@ -1,6 +1,6 @@
 'use strict';
 
-const { counted } = require('../../../checks/finding');
+const { counted } = require('../../../terminal/text');
 const {
   isCluster,
   isLost,
@@ -12,8 +12,8 @@ const {
 const { replicaState } = require('./replica');
 const { byAddress, doubtful, faulty, healthy, unusableState, versionText } = require('./row');
 
-/** @typedef {import('../../../shared/types').Facts} Facts */
-/** @typedef {import('../../../shared/types').NodeFacts} NodeFacts */
+/** @typedef {import('../../../facts/types').Facts} Facts */
+/** @typedef {import('../../../facts/types').NodeFacts} NodeFacts */
 /** @typedef {import('./row').Row} Row */
 /** @typedef {import('./row').State} State */
 

@@ -3,8 +3,8 @@
 const { MAX_LAG_BYTES, MAX_LAG_SECONDS } = require('../../../facts/server-state');
 const { doubtful, faulty, healthy } = require('./row');
 
-/** @typedef {import('../../../shared/types').Facts} Facts */
-/** @typedef {import('../../../shared/types').NodeFacts} NodeFacts */
+/** @typedef {import('../../../facts/types').Facts} Facts */
+/** @typedef {import('../../../facts/types').NodeFacts} NodeFacts */
 /** @typedef {import('./row').State} State */
 
 /** The units of a duration, with their length in seconds. */

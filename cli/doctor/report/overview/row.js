@@ -2,8 +2,7 @@
 
 // What the rows of nodes and Sentinels have in common.
 
-const { UNREACHABLE_CODE } = require('../../../checks/connection-errors');
-const { isLost, isReachedBySentinels, viewsOf } = require('../../../facts/server-state');
+const { UNREACHABLE_CODE, isLost, isReachedBySentinels, viewsOf } = require('../../../facts/server-state');
 
 /** @typedef {{text: string, colour: 'green' | 'yellow' | 'red'}} State */
 /** @typedef {{address: string, role: string, state: State, version: string}} Row */
@@ -28,8 +27,8 @@ const REASONS = {
 };
 
 /**
- * @param {{address: string, reach: import('../../../shared/types').Reach}} server that doctor could not use
- * @param {import('../../../shared/types').Facts} facts
+ * @param {{address: string, reach: import('../../../connection/types').Reach}} server that doctor could not use
+ * @param {import('../../../facts/types').Facts} facts
  * @returns {State}
  */
 function unusableState({ address, reach: { code = '', message = '' } }, { sentinels, speaksTls }) {
@@ -46,7 +45,7 @@ function unusableState({ address, reach: { code = '', message = '' } }, { sentin
 }
 
 /**
- * @param {{reach: import('../../../shared/types').Reach, version?: string}} server
+ * @param {{reach: import('../../../connection/types').Reach, version?: string}} server
  * @param {string} [flavour]
  * @returns {string} empty for a server that doctor could not ask
  */

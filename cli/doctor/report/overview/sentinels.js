@@ -4,8 +4,8 @@ const { isSentinel } = require('../../../checks/majority');
 const { isFailoverInProgress, isLost } = require('../../../facts/server-state');
 const { byAddress, doubtful, faulty, healthy, unusableState, versionText } = require('./row');
 
-/** @typedef {import('../../../shared/types').Facts} Facts */
-/** @typedef {import('../../../shared/types').SentinelFacts} SentinelFacts */
+/** @typedef {import('../../../facts/types').Facts} Facts */
+/** @typedef {import('../../../facts/types').SentinelFacts} SentinelFacts */
 
 /**
  * @param {SentinelFacts} sentinel

@@ -1,0 +1,54 @@
+// The settings of an app, and the result of connecting with them. They appear in `--json`, so they hold no secrets.
+
+import type { Address } from '../shared/types';
+
+/** The result of connecting with the app's credentials. */
+export interface Reach {
+  ok: boolean;
+  /** The time until the connection was ready or failed. */
+  ms: number;
+  code?: string;
+  message?: string;
+  /** Set if the TCP connection timed out. */
+  dropped?: { from: string; to: string };
+  /** Set if `maxclients` is reached: the connections that are visible from this machine. */
+  holders?: ConnectionCount[];
+}
+
+/** A process or a machine, and how many connections it has to a server. */
+export interface ConnectionCount {
+  name: string;
+  count: number;
+}
+
+/**
+ * How the apps' user was tested when doctor runs with the operator's credentials: by authenticating (`login`), or
+ * with ACL DRYRUN (`rights`).
+ */
+export type AppsUser = 'login' | 'rights' | 'disabled' | 'untested';
+
+export interface ConfigurationFacts {
+  mode: 'sentinel' | 'standalone';
+  /** The variables that are set, secrets masked. */
+  variables: Record<string, string>;
+  /** Missing or malformed variables, with the message of their ConfigurationError. */
+  problems: { variable: string; message: string }[];
+  /** Variables that no app reads; `meant` is the known variable with a similar name. */
+  unknown: { variable: string; meant?: string }[];
+  /** Variables that are ignored in this mode. */
+  unused: string[];
+  sentinels: Address[];
+  masterName?: string;
+  waitReplicas?: number;
+  node?: Address;
+  /** Whether `node` is the proxy for clients without Sentinel support. */
+  isProxy?: boolean;
+  tls: boolean;
+  sentinelTls: boolean;
+  tlsFiles: boolean;
+  /** Whether NODE_EXTRA_CA_CERTS is set. */
+  extraCaCerts?: boolean;
+  password: boolean;
+  sentinelPassword: boolean;
+  appsUser?: AppsUser;
+}
