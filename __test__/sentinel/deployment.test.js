@@ -3,10 +3,10 @@
 
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
-const fs = require('node:fs');
 const { test } = require('node:test');
 const { clientFor, proxiesFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
+const { restartWith } = require('../support/restart-sentinel');
 
 test('a Sentinel of an old deployment causes one warning and is ignored, even if it is first, nearest or the only one left', async (t) => {
   const [ours, old] = await Promise.all([
@@ -14,7 +14,8 @@ test('a Sentinel of an old deployment causes one warning and is ignored, even if
     sentinelsFor(t, { sentinels: 1, quorum: 1, replicas: 1 })
   ]);
   await old.failover();
-  await (await old.waitForMasterChange(old.master.port)).cli('SET', 'k', 'old, with a higher epoch');
+  const promoted = await old.waitForMasterChange(old.master.port);
+  await promoted.cli('SET', 'k', 'old, with a higher epoch');
   await ours.master.cli('SET', 'k', 'ours');
   const { natMap, setMode } = await proxiesFor(t, ours.sentinels);
   await setMode('delay', 100);
@@ -27,12 +28,8 @@ test('a Sentinel of an old deployment causes one warning and is ignored, even if
   const [stranger] = old.sentinels;
   const statusOf = () => client.health().sentinels[0];
   stranger.kill();
-  await Promise.all([stranger.exited, pollUntil(() => !statusOf().names)]);
-  fs.writeFileSync(
-    stranger.config,
-    fs.readFileSync(stranger.config, 'utf8').replace(/^sentinel myid .*/m, '')
-  );
-  await stranger.start();
+  await pollUntil(() => !statusOf().names);
+  await restartWith(stranger, promoted, 'sentinel config-epoch mymaster 1');
   await pollUntil(() => statusOf().names);
 
   await Promise.all([once(client, 'warning'), setMode('refuse')]);

@@ -3,27 +3,13 @@
 // Sentinels restart with an old file, are replaced, or leave their address to another deployment.
 
 const assert = require('node:assert/strict');
-const fs = require('node:fs');
 const { describe, it } = require('node:test');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { clientFor, redisFor, sentinelsFor } = require('../support/fixtures');
 const { LONG } = require('../support/long-tests');
 const { eventually, nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
-
-/** Restarts a Sentinel with a new run id, and a file that has only this master and these lines. */
-async function restartWith(sentinel, { port }, ...lines) {
-  sentinel.kill();
-  await sentinel.exited;
-  const isState = /^sentinel (?:myid|known-|(?:config|leader|current)-epoch)/;
-  const kept = fs
-    .readFileSync(sentinel.config, 'utf8')
-    .split('\n')
-    .filter((line) => !isState.test(line));
-  const text = [...kept, ...lines, ''].join('\n');
-  fs.writeFileSync(sentinel.config, text.replace(/^(sentinel monitor \S+ \S+) \d+/m, `$1 ${port}`));
-  await sentinel.start();
-}
+const { restartWith } = require('../support/restart-sentinel');
 
 async function restartAllWith({ sentinels }, master) {
   for (const sentinel of sentinels) sentinel.kill();
