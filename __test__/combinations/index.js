@@ -2,6 +2,7 @@
 
 const { ensureBuilt } = require('../../scripts/build');
 const { ensureDependencies, fail, readArguments, refuse, say } = require('../../scripts/lib');
+const { SEED_OPTIONS, readInteger, readSeeds } = require('../support/seeds');
 
 const USAGE = `usage: npm run combinations [-- options]
 Runs small programs on clients with sets of features, and checks that no set changes a result. With each seed,
@@ -19,26 +20,10 @@ const SIZES = [8, 16, 24, 32];
 function readFlags() {
   const text = { type: /** @type {const} */ ('string') };
   const { values } = readArguments(USAGE, {
-    options: {
-      seeds: text,
-      first: text,
-      size: text,
-      program: text,
-      features: text,
-      parallel: text,
-      client: text
-    }
+    options: { ...SEED_OPTIONS, size: text, program: text, features: text, client: text }
   });
-  /** @type {(name: 'seeds' | 'first' | 'size' | 'parallel', least?: number) => number | undefined} */
-  const count = (name, least = 1) => {
-    if (values[name] === undefined) return undefined;
-    const value = Number(values[name]);
-    return Number.isInteger(value) && value >= least
-      ? value
-      : refuse(USAGE, `--${name} must be an integer of at least ${least}`);
-  };
-  const [seeds = 10, first = 1, parallel = 10] = [count('seeds'), count('first'), count('parallel')];
-  return { ...values, seeds, first, parallel, size: count('size', 2) };
+  const size = values.size === undefined ? undefined : readInteger(USAGE, '--size', values.size, 2);
+  return { ...values, ...readSeeds(USAGE, values, { seeds: 10, parallel: 10 }), size };
 }
 
 /**
@@ -56,7 +41,7 @@ function readNames(flag, list, known) {
 
 async function main() {
   const flags = readFlags();
-  const { client, size } = flags;
+  const { client, seeds, size } = flags;
   const ioredis = client === 'ioredis' ? [client] : [];
   await ensureDependencies(['@opentelemetry/api', '@opentelemetry/sdk-trace-base', ...ioredis]);
   const { FEATURES } = require('./features');
@@ -68,7 +53,6 @@ async function main() {
     flags.features === 'none' ? [] : flags.features && readNames('--features', flags.features, FEATURES);
   if (client === undefined) await ensureBuilt({ quick: true });
 
-  const seeds = Array.from({ length: flags.seeds }, (_, i) => flags.first + i);
   const pool = await startPool(flags);
   const totals = { runs: 0, passed: 0, failed: 0, skipped: 0 };
   /** @type {import('./pool').Run} */

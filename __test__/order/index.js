@@ -2,11 +2,13 @@
 
 const path = require('node:path');
 const { ensureBuilt } = require('../../scripts/build');
-const { ensureDependencies, fail, readArguments, refuse, say } = require('../../scripts/lib');
+const { ensureDependencies, fail, readArguments, say } = require('../../scripts/lib');
+const { SEED_OPTIONS, checkCeiling, forEachSeed, readSeeds } = require('../support/seeds');
 const { describeStep } = require('./oracle');
 
 const USAGE = `usage: npm run order [-- options]
 Sends random commands of one client while faults overlap, and checks that they take effect in call order.
+It also fails if more seeds than usual are uncertain, because those prove nothing.
   --seeds N       the number of seeds (default 1000)
   --first N       the first seed (default 1)
   --parallel N    the number of seeds that run at the same time (default 8)
@@ -14,18 +16,14 @@ Sends random commands of one client while faults overlap, and checks that they t
                   in which it loses writes
   --steps         print all requests and outcomes of a failing seed`;
 
+/** The share of seeds that differ after a lost connection or a reported loss. Most runs have none. */
+const UNCERTAIN_SHARE = 0.002;
+
 function readFlags() {
-  const text = { type: /** @type {const} */ ('string') };
   const { values } = readArguments(USAGE, {
-    options: { seeds: text, first: text, parallel: text, client: text, steps: { type: 'boolean' } }
+    options: { ...SEED_OPTIONS, client: { type: 'string' }, steps: { type: 'boolean' } }
   });
-  const count = (/** @type {'seeds' | 'first' | 'parallel'} */ name, /** @type {number} */ fallback) => {
-    const value = Number(values[name] ?? fallback);
-    return Number.isInteger(value) && value > 0
-      ? value
-      : refuse(USAGE, `--${name} must be a positive integer`);
-  };
-  return { ...values, seeds: count('seeds', 1000), first: count('first', 1), parallel: count('parallel', 8) };
+  return { ...values, ...readSeeds(USAGE, values, { seeds: 1000, parallel: 8 }) };
 }
 
 async function main() {
@@ -37,27 +35,27 @@ async function main() {
   const createHelpers = isIoredis
     ? helpersOnIoredis
     : require(path.resolve(flags.client ?? `${__dirname}/../..`));
-  const seeds = Array.from({ length: flags.seeds }, (_, i) => flags.first + i)
-    .filter((seed) => !isIoredis || conditionsOf(seed).failover === 'none')
-    .values();
+  const seeds = flags.seeds.filter((seed) => !isIoredis || conditionsOf(seed).failover === 'none');
+
   const totals = { passed: 0, failed: 0, uncertain: 0, requests: 0, executed: 0 };
-  const work = async () => {
-    for (const seed of seeds) {
-      const { conditions, steps, executed, difference, isUncertain } = await runRound(seed, createHelpers);
-      totals.requests += steps.length;
-      totals.executed += executed;
-      const verdict = difference === undefined ? 'passed' : isUncertain ? 'uncertain' : 'failed';
-      totals[verdict]++;
-      if (verdict === 'passed') continue;
-      if (flags.steps) say(steps.map((step, index) => `  ${index} ${describeStep(step)}`).join('\n'));
-      say(`seed ${seed} ${verdict}: ${JSON.stringify(conditions)}\n${difference}\n`);
-    }
-  };
-  await Promise.all(Array.from({ length: flags.parallel }, work));
+  await forEachSeed({ ...flags, seeds }, async (seed) => {
+    const { conditions, steps, executed, difference, isUncertain } = await runRound(seed, createHelpers);
+    totals.requests += steps.length;
+    totals.executed += executed;
+    const verdict = difference === undefined ? 'passed' : isUncertain ? 'uncertain' : 'failed';
+    totals[verdict]++;
+    if (verdict === 'passed') return;
+    if (flags.steps) say(steps.map((step, index) => `  ${index} ${describeStep(step)}`).join('\n'));
+    say(`seed ${seed} ${verdict}: ${JSON.stringify(conditions)}\n${difference}\n`);
+  });
+
   say(`${totals.executed} of ${totals.requests} requests were executed`);
   say(`${totals.uncertain} seeds differed after a lost connection or a reported loss, and prove nothing`);
   say(`${totals.passed} passed, ${totals.failed} failed`);
   if (totals.failed > 0) process.exitCode = 1;
+  // The share was measured with this package.
+  if (!isIoredis)
+    checkCeiling('uncertain', totals.uncertain, { share: UNCERTAIN_SHARE, seeds: seeds.length });
 }
 
 main().catch(fail);

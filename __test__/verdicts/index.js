@@ -1,49 +1,40 @@
 'use strict';
 
 const { ensureBuilt } = require('../../scripts/build');
-const { fail, readArguments, refuse, say } = require('../../scripts/lib');
+const { fail, readArguments, say } = require('../../scripts/lib');
+const { SEED_OPTIONS, checkCeiling, forEachSeed, readSeeds } = require('../support/seeds');
 
 const USAGE = `usage: npm run verdicts [-- options]
 Builds Sentinel deployments with random shapes and defects, and compares doctor's verdict with what an app gets when
-the master's host is killed. It needs the loopback addresses of Linux.
+the master's host is killed. It fails if a verdict is wrong, or if more seeds than usual end as "cannot tell".
+It needs the loopback addresses of Linux.
   --seeds N       the number of seeds (default 300)
   --first N       the first seed (default 1)
   --parallel N    the number of seeds that run at the same time (default 4)`;
 
-function readFlags() {
-  const text = { type: /** @type {const} */ ('string') };
-  const { values } = readArguments(USAGE, { options: { seeds: text, first: text, parallel: text } });
-  const count = (/** @type {'seeds' | 'first' | 'parallel'} */ name, /** @type {number} */ fallback) => {
-    const value = Number(values[name] ?? fallback);
-    return Number.isInteger(value) && value > 0
-      ? value
-      : refuse(USAGE, `--${name} must be a positive integer`);
-  };
-  return { seeds: count('seeds', 300), first: count('first', 1), parallel: count('parallel', 4) };
-}
+/** The share of seeds in which doctor gives no verdict, or has not examined the replica with the defect. */
+const CANNOT_TELL_SHARE = 0.08;
 
 async function main() {
-  const flags = readFlags();
+  const { values } = readArguments(USAGE, { options: SEED_OPTIONS });
+  const flags = readSeeds(USAGE, values, { seeds: 300, parallel: 4 });
   await ensureBuilt({ quick: true });
   const { planOf, runRound } = require('./round');
 
-  const seeds = Array.from({ length: flags.seeds }, (_, i) => flags.first + i).values();
   const totals = { right: 0, wrong: 0, 'cannot tell': 0 };
-  const work = async () => {
-    for (const seed of seeds) {
-      const plan = planOf(seed);
-      const { verdict, truth, findings } = await runRound(plan);
-      const result = verdict === null ? 'cannot tell' : verdict === truth ? 'right' : 'wrong';
-      totals[result]++;
-      const defects = plan.defects.map(({ name }) => name).join('; ') || 'no defect';
-      say(`seed ${seed} ${result}: it ${truth ? 'survives' : 'does not survive'} (${defects})`);
-      if (result === 'wrong') say([JSON.stringify(plan), ...findings].join('\n'));
-    }
-  };
-  await Promise.all(Array.from({ length: flags.parallel }, work));
+  await forEachSeed(flags, async (seed) => {
+    const plan = planOf(seed);
+    const { verdict, truth, findings } = await runRound(plan);
+    const result = verdict === null ? 'cannot tell' : verdict === truth ? 'right' : 'wrong';
+    totals[result]++;
+    const defects = plan.defects.map(({ name }) => name).join('; ') || 'no defect';
+    say(`seed ${seed} ${result}: it ${truth ? 'survives' : 'does not survive'} (${defects})`);
+    if (result === 'wrong') say([JSON.stringify(plan), ...findings].join('\n'));
+  });
 
   say(`${totals.right} right, ${totals.wrong} wrong, ${totals['cannot tell']} cannot tell`);
   if (totals.wrong > 0) process.exitCode = 1;
+  checkCeiling('cannot tell', totals['cannot tell'], { share: CANNOT_TELL_SHARE, seeds: flags.seeds.length });
 }
 
 main().catch(fail);
