@@ -23,6 +23,7 @@ const { DOWN_AFTER_MS, FAILOVER_TIMEOUT_MS, NAME, PASSWORD } = require('./deploy
  * @property {(target: Target) => Promise<unknown>} apply
  * @property {boolean} [leads] true if the kill is only conclusive with that Sentinel as the leader, and false if only
  *   with another one
+ * @property {boolean} [sparesReplica] true if the defect is in a Sentinel or the master, and not in the target's replica
  * @property {boolean} [strikesLate] whether the new master accepts writes for a moment before the defect takes effect
  */
 
@@ -122,14 +123,16 @@ async function monitorLastReplica({ deployment }) {
 
 /** @type {Record<string, Defect>} */
 const DEFECTS = {
-  'a Sentinel is down': { apply: ({ sentinel }) => kill(sentinel), leads: false },
+  'a Sentinel is down': { apply: ({ sentinel }) => kill(sentinel), leads: false, sparesReplica: true },
   'a Sentinel has forgotten the master': {
     apply: ({ sentinel }) => sentinel.cli('SENTINEL', 'REMOVE', NAME),
-    leads: false
+    leads: false,
+    sparesReplica: true
   },
   'a Sentinel denies its vote': {
     apply: ({ sentinel }) => sentinel.cli('ACL', 'SETUSER', 'peer', '-@all', '+ping', '+publish', '+client'),
-    leads: true
+    leads: true,
+    sparesReplica: true
   },
   'a Sentinel cannot log in to the others': {
     async apply({ deployment, sentinel }) {
@@ -137,7 +140,8 @@ const DEFECTS = {
       for (const other of deployment.sentinels.filter(({ alive }) => alive))
         await other.cli('CLIENT', 'KILL', 'USER', 'peer');
     },
-    leads: false
+    leads: false,
+    sparesReplica: true
   },
   'a Sentinel is in TILT mode': {
     async apply({ sentinel }) {
@@ -145,7 +149,8 @@ const DEFECTS = {
       await sleep(TILT_STALL_MS);
       sentinel.resume();
     },
-    leads: false
+    leads: false,
+    sparesReplica: true
   },
   'a Sentinel cannot log in to a replica': {
     apply: ({ deployment, replica, sentinel }) => replica.cli('ACL', 'DELUSER', deployment.userOf(sentinel)),
@@ -190,11 +195,12 @@ const DEFECTS = {
   'a replica has renamed CONFIG': renameConfig(false),
   'a replica has renamed CONFIG, and the Sentinels know': renameConfig(true),
   'the master has an outdated masterauth': {
-    apply: ({ deployment }) => configure(deployment.nodes[0], { masterauth: 'old' })
+    apply: ({ deployment }) => configure(deployment.nodes[0], { masterauth: 'old' }),
+    sparesReplica: true
   },
   "a replica follows another deployment's master": { apply: followAnotherMaster },
   'a replica is listed under two addresses': { apply: announceSecondAddress, strikesLate: true },
-  'the Sentinels monitor a replica': { apply: monitorLastReplica }
+  'the Sentinels monitor a replica': { apply: monitorLastReplica, sparesReplica: true }
 };
 
 module.exports = { DEFECTS, kill };

@@ -134,11 +134,12 @@ async function runRound(plan) {
     await appointLeader(deployment, plan);
     const truth = await survivesKill(deployment, plan, report.survives ? AT_LAST_MS : NEVER_MS);
 
-    // Doctor names a replica that it has not examined, and its verdict does not cover a defect there.
+    // Doctor names a replica that it has not examined, and its verdict does not cover a defect of that replica.
     const unchecked = report.findings.find(({ id }) => id === 'failover-unchecked')?.text ?? '';
     const isUnchecked = (/** @type {RedisServer} */ { host, port }) => unchecked.includes(`${host}:${port}`);
-    const isUncovered =
-      report.survives && !truth && plan.defects.some(({ replica }) => isUnchecked(nodes[replica]));
+    const isHidden = (/** @type {PlannedDefect} */ { name, replica }) =>
+      !DEFECTS[name].sparesReplica && isUnchecked(nodes[replica]);
+    const isUncovered = report.survives && !truth && plan.defects.some(isHidden);
     return { verdict: isUncovered ? null : report.survives, truth, findings: complaints(report) };
   } finally {
     await deployment.stop();
