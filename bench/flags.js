@@ -25,7 +25,8 @@ rewrites its tables (about four minutes). Partial runs only print their results.
   --slice MS       length of a round per client (default 250, with --quick 120)
   --node MAJOR     use this version of Node.js, installed if necessary (default 24)
   --check          exit with 1 if a ratio is over 20 % worse than in earlier full
-                   runs, or if a waitReplicas case misses its target
+                   runs, if there is no such run to compare with, or if a
+                   waitReplicas case misses its target
   --history FILE   where full runs record their ratios
                    (default target/bench-history.json)
   --write          rewrite docs/performance even after a partial run

@@ -21,22 +21,30 @@ function readHistory(file) {
 }
 
 /**
- * Returns a message for each ratio that is worse than in the recorded runs.
+ * Compares each ratio that the recorded runs have too.
  *
  * @param {Entry} run
  * @param {string} file
+ * @returns {{compared: number, losses: string[]}} how many ratios were compared, and a message for each worse one
  */
-function findLosses(run, file) {
+function compareWithHistory(run, file) {
   const line = run.versions.split('.', 1)[0];
   const recent = readHistory(file)
     .filter(({ versions }) => versions.startsWith(`${line}.`))
     .slice(-RECENT);
-  return Object.entries(run.ratios).flatMap(([name, ratio]) => {
+  const pairs = Object.entries(run.ratios).flatMap(([name, ratio]) => {
     const recorded = recent.map(({ ratios }) => ratios[name]).filter(Number.isFinite);
-    const usual = quantile(recorded, 0.5);
-    const loss = `lost more than 20 %, ${name}: ${ratio.toFixed(2)}x, was ${usual.toFixed(2)}x`;
-    return ratio < usual * (1 - LOSS) ? [loss] : [];
+    return recorded.length > 0 && Number.isFinite(ratio)
+      ? [{ name, ratio, usual: quantile(recorded, 0.5) }]
+      : [];
   });
+  const losses = pairs
+    .filter(({ ratio, usual }) => ratio < usual * (1 - LOSS))
+    .map(
+      ({ name, ratio, usual }) =>
+        `lost more than 20 %, ${name}: ${ratio.toFixed(2)}x, was ${usual.toFixed(2)}x`
+    );
+  return { compared: pairs.length, losses };
 }
 
 /** @param {Entry} run @param {string} file */
@@ -48,4 +56,4 @@ function addToHistory(run, file) {
   fs.writeFileSync(file, `${JSON.stringify(history, null, 2)}\n`);
 }
 
-module.exports = { HISTORY, addToHistory, findLosses };
+module.exports = { HISTORY, addToHistory, compareWithHistory };

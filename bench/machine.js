@@ -47,7 +47,9 @@ function describeLoad(busy) {
       `Before the cases, other processes used a median of ${usual} % of the CPU (at most ${Math.max(...busy)} %)`
     );
   const { withheld, most, repeated } = reportHost();
-  sentences.push(`The median CPU steal was ${withheld} % (at most ${most} %)`);
+  sentences.push(
+    `The median CPU steal, which is the time that the host withholds from a virtual machine, was ${withheld} % (at most ${most} %)`
+  );
   return { sentences: `${sentences.join('. ')}.`, repeated, isQuiet: usual <= QUIET && withheld <= QUIET };
 }
 

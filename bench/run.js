@@ -20,6 +20,8 @@ class Run {
   failures = [];
   /** The ratios that --check compares. Higher is better. @type {Record<string, number>} */
   ratios = {};
+  /** Whether --check has judged a case by a fixed target. */
+  hasCheckedTargets = false;
   /** Percentage of the processors that other programs took before each case. @type {number[]} */
   busy = [];
   /** Paragraphs of Markdown. @type {string[]} */

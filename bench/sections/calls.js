@@ -97,7 +97,7 @@ function summary({ perSecond }, cost) {
   const [own, original] = [OWN, ORIGINAL].map((id) => ((cost(id, 'mainCpu') * perSecond) / 1e4).toFixed(0));
   return (
     `At ${perSecond} simulated phone calls per second, each with nine requests through Sentinels, this package takes ` +
-    `${own} % of a core from the app's main thread, and realtimedb-helpers ${original} %.`
+    `${own} % of a core from the app's main thread, and realtimedb-helpers takes ${original} %.`
   );
 }
 
@@ -118,7 +118,8 @@ async function calls(run) {
   run.show(
     'Phone calls',
     rows,
-    `${perSecond} calls per second, with a prompt of ${kilobytes} kB. CPU is per call, latency per helper.`,
+    `The app handles ${perSecond} phone calls per second, and each call reads an audio prompt of ${kilobytes} kB. ` +
+      'The CPU times are for one phone call, and the latencies (p50 and p99) are for one call of a helper function.',
     ['main CPU ratio', 'master CPU ratio']
   );
 }

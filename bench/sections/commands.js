@@ -80,7 +80,7 @@ function summary(measured) {
     .map(({ title, seen }) => ({ title, ratio: seen.ratio(OWN, fastestOther(seen), 'opsPerSecond') }))
     .sort((a, b) => a.ratio - b.ratio)
     .map(({ title, ratio }) => `${times(ratio)} (${title})`);
-  return `On a standalone Redis, command throughput relative to the fastest other Node.js client is between ${cases[0]} and ${cases.at(-1)}.`;
+  return `On a standalone Redis, this package's throughput is between ${cases[0]} and ${cases.at(-1)} that of the fastest other Node.js client.`;
 }
 
 /** @param {Run} run @param {import('../types').Contender[]} clients */

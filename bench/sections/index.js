@@ -4,7 +4,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { ROOT, say } = require('../../scripts/lib');
 const { writeSection } = require('../../scripts/published-figures');
-const { addToHistory, findLosses } = require('../history');
+const { addToHistory, compareWithHistory } = require('../history');
 const { describeLoad, describeMachine, describeVersions } = require('../machine');
 const { Run } = require('../run');
 const { calls } = require('./calls');
@@ -17,14 +17,31 @@ const { writes } = require('./writes');
 
 const FOLDER = 'docs/performance';
 
+/**
+ * @param {Run} run
+ * @param {import('../history').Entry} entry
+ * @returns {string[]} the failures of `--check`
+ */
+function check({ flags, hasCheckedTargets }, entry) {
+  const { compared, losses } = compareWithHistory(entry, flags.history);
+  const measured = Object.keys(entry.ratios).length;
+  say(`Compared ${compared} of ${measured} ratios with earlier runs.`);
+  // The waitReplicas cases have targets instead of ratios, so they need no history.
+  if (compared > 0 || (measured === 0 && hasCheckedTargets)) return losses;
+  return [
+    `--check compared nothing: ${flags.history} has no earlier result for these cases on this major version of ` +
+      'Node.js. To record one, run npm run bench on an idle machine.'
+  ];
+}
+
 /** @param {import('../types').Flags} flags @returns {Promise<number>} exit code */
 async function measureAll(flags) {
   const run = new Run(flags);
   const date = new Date().toISOString().slice(0, 10);
   const versions = await describeVersions();
   const where = `Measured on ${date}: ${describeMachine()}. ${versions}.`;
-  const exception = flags.only || flags.quick ? ', or of fewer in a slow case' : '';
-  const how = `Each figure is the median of at least ${flags.rounds} interleaved rounds${exception}. Rounds of continuous load last ${flags.slice} ms or more.`;
+  const exception = flags.only || flags.quick ? ', or of fewer rounds in a slow case' : '';
+  const how = `Each figure is the median of at least ${flags.rounds} rounds${exception}, in which the clients take turns. A round of continuous load lasts ${flags.slice} ms or more.`;
   say(`${where}\n${how}\nRatios without another name are relative to realtimedb-helpers.`);
   const sections = flags.growth
     ? []
@@ -36,7 +53,7 @@ async function measureAll(flags) {
   const entry = { date, versions, ratios: run.ratios };
   say(`\n${sentences} Rounds that were repeated because of CPU steal: ${repeated}.\n`);
   if (run.page.length === 0) run.failures.push(`--only ${flags.only?.source} matches no id`);
-  if (flags.check) run.failures.push(...findLosses(entry, flags.history));
+  if (flags.check) run.failures.push(...check(run, entry));
   for (const failure of run.failures) say(`FAILED: ${failure}`);
   if (run.failures.length > 0) return 1;
   if (!flags.write) return 0;

@@ -53,6 +53,7 @@ async function waitReplicas(run) {
     );
     await run.clear();
     const of = (/** @type {string} */ measure) => seen.of(OWN, measure);
+    run.hasCheckedTargets = run.flags.check;
     if (run.flags.check && !meets(of)) run.failures.push(`${id} misses its target: ${goal}`);
     rows.push([
       ['case', label],
@@ -65,7 +66,7 @@ async function waitReplicas(run) {
   run.show(
     'waitReplicas',
     rows,
-    `SET through Sentinels with \`waitReplicas: 1\` and \`waitTimeout: ${WAIT_TIMEOUT_MS}\`. Latency includes rejected writes.`
+    `The client sends SET through Sentinels, with \`waitReplicas: 1\` and \`waitTimeout: ${WAIT_TIMEOUT_MS}\`. The latencies include the writes that were rejected.`
   );
 }
 
