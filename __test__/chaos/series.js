@@ -7,6 +7,7 @@ const { seeded } = require('../../scripts/servers/seeded');
 const { FAULTS } = require('./faults');
 const { runFleet } = require('./fleet');
 const { APPS, runFault } = require('./run');
+const { addUp } = require('./summary');
 const { SAFE, inOrder, nothingLost } = require('./targets');
 
 /** @import { Fault, Outcome, FaultContext } from './types' */
@@ -48,21 +49,44 @@ async function play(fault, rate) {
 }
 
 /**
+ * Separates what a fault allows from what it does not.
+ * @param {Fault} fault
+ * @param {Outcome} outcome
+ */
+function judgeRun({ targets }, outcome) {
+  const { acknowledged, lost, twice, unsettled, stale } = outcome;
+  const lostOutside = targets.includes(nothingLost) ? lost : outcome.unreported;
+  const lostInWindow = lost - lostOutside;
+  // A read counts as stale if it lacks an acknowledged write, which it must if Redis has lost that write.
+  const staleAfterLoss = lostInWindow > 0 ? stale : 0;
+  const outOfOrder = Math.max(0, outcome.outOfOrder - (targets.includes(inOrder) ? 0 : outcome.madeAgain));
+
+  const forbidden = { lostOutside, twice, outOfOrder, unsettled, wrongAnswers: stale - staleAfterLoss };
+  return {
+    ok: Object.values(forbidden).every((count) => count === 0),
+    counts: { acknowledged, lostInWindow, staleAfterLoss, ...forbidden }
+  };
+}
+
+/**
  * @param {Fault[]} chosen none comes twice before all have been
  * @param {{minutes: number, seed: number, rate: number}} options
  * @param {(line: string) => void} say
  */
 async function runSeries(chosen, { minutes, seed, rate }, say) {
   const [draw, start] = [seeded(seed), performance.now()];
-  const sum = {
+  /** @type {Record<string, number>} */
+  let sum = {
     acknowledged: 0,
     lostInWindow: 0,
     lostOutside: 0,
     twice: 0,
     outOfOrder: 0,
     unsettled: 0,
-    wrongAnswers: 0
+    wrongAnswers: 0,
+    staleAfterLoss: 0
   };
+  let isSafe = true;
   /** @type {Record<string, number>} */
   const failed = {};
   /** @type {{id: string, from: number, trouble?: string}[]} */
@@ -74,19 +98,14 @@ async function runSeries(chosen, { minutes, seed, rate }, say) {
     const played = { id: fault.id, from: (performance.now() - start) / 1000 };
     try {
       const outcome = await play(fault, rate);
-      const { acknowledged, lost, twice, unsettled, stale, failed: codes } = outcome;
-      const forbidden = fault.targets.includes(nothingLost) ? lost : outcome.unreported;
-      sum.lostOutside += forbidden;
-      sum.lostInWindow += lost - forbidden;
-      const excused = fault.targets.includes(inOrder) ? 0 : outcome.madeAgain;
-      sum.outOfOrder += Math.max(0, outcome.outOfOrder - excused);
-      sum.acknowledged += acknowledged;
-      sum.twice += twice;
-      sum.wrongAnswers += stale;
-      sum.unsettled += unsettled;
+      const { acknowledged, lost, twice, unsettled, failed: codes } = outcome;
+      const { ok, counts } = judgeRun(fault, outcome);
+      sum = addUp([sum, counts]);
+      isSafe &&= ok;
       for (const [code, count] of Object.entries(codes)) failed[code] = (failed[code] ?? 0) + count;
-      for (const [kind, count] of Object.entries({ lost, twice }))
-        if (count > 0) findings.push({ kind, what: 'writes', count, after: fault.id });
+      for (const [kind, count] of Object.entries({ lost, twice, stale: outcome.stale }))
+        if (count > 0)
+          findings.push({ kind, what: kind === 'stale' ? 'reads' : 'writes', count, after: fault.id });
       faults.push(played);
       say(`${fault.id}: ${acknowledged} acknowledged, ${lost} lost, ${twice} twice, ${unsettled} unsettled`);
     } catch (error) {
@@ -96,9 +115,9 @@ async function runSeries(chosen, { minutes, seed, rate }, say) {
   }
   const crashed = faults.flatMap(({ id, trouble }) => (trouble ? [`${id}: ${trouble}`] : []));
   const neverDrawn = ALL.map(({ id }) => id).filter((id) => !faults.some((fault) => fault.id === id));
-  const ok = sum.lostOutside + sum.outOfOrder + sum.twice + sum.unsettled + crashed.length === 0;
+  const ok = isSafe && crashed.length === 0;
   const maybeExecuted = failed.ERR_REDIS_MAYBE_EXECUTED ?? 0;
   return { ok, minutes, seed, rate, ...sum, maybeExecuted, failed, findings, crashed, faults, neverDrawn };
 }
 
-module.exports = { ALL, runSeries };
+module.exports = { ALL, judgeRun, runSeries };

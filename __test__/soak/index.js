@@ -15,7 +15,8 @@ const USAGE = `usage: npm run soak -- [options]
 
 Runs the faults of npm run chaos and five minor ones in random order, each on new servers.
 Exits with 0 if every command got a reply, no write was duplicated or executed out of order,
-and writes were lost only in unplanned failovers and reported there.`;
+writes were lost only in unplanned failovers and reported there, and no read was stale
+unless such a failover had lost writes.`;
 
 const text = (value) => ({ type: 'string', default: value });
 const numbers = { minutes: text('1'), seed: text(`${Date.now() % 1e6}`), rate: text('50') };
@@ -33,8 +34,7 @@ async function soak() {
   const chosen = values.faults ? values.faults.split(',').map(named) : possible;
   await ensureBuilt();
   const result = await runSeries(chosen, { minutes, seed, rate }, console.error);
-  // For programs that read them: lists leave no doubt between lost and twice, and `npm run leaks` has the curves.
-  const json = `${JSON.stringify({ ...result, redis, twiceOrLostInWindow: 0, curves: [] }, null, 1)}\n`;
+  const json = `${JSON.stringify({ ...result, redis }, null, 1)}\n`;
   process.stdout.write(json);
   if (values.write) {
     fs.mkdirSync(values.write, { recursive: true });
