@@ -5,6 +5,7 @@
 const { finalState, readList } = require('../../scripts/workload/final-state');
 const { until } = require('../../scripts/workload/clock');
 const { judge } = require('../../scripts/workload/oracle');
+const { OTHERS_WRITE } = require('./time-targets');
 const { Workload } = require('./workload');
 
 /** @typedef {import('./types').FaultContext} FaultContext */
@@ -53,7 +54,7 @@ async function stopWaiting({ deployment }, workloads) {
     );
     return {
       'lost by others': Math.min(...outcomes.map(({ lost }) => lost)),
-      'longest write of others (ms)': Math.round(Math.min(...patient.map(({ longestStall }) => longestStall)))
+      [OTHERS_WRITE]: Math.round(Math.min(...patient.map(({ longestStall }) => longestStall)))
     };
   } finally {
     await Promise.all(workloads.map((workload) => workload.end()));

@@ -9,7 +9,16 @@ const { LONG } = require('../support/long-tests');
 
 /** @param {string} id @returns {Promise<import('./types').Summary>} */
 async function chaos(id) {
-  const args = [require.resolve('./index'), '--only', `^${id}$`, '--settings', 'documented', '--json'];
+  const args = [
+    require.resolve('./index'),
+    '--only',
+    `^${id}$`,
+    '--settings',
+    'documented',
+    '--json',
+    '--runs',
+    '1'
+  ];
   // The exit code also covers targets about speed, which a busy machine may miss.
   const { stdout, stderr } = await new Promise((resolve) => {
     execFile(process.execPath, args, { maxBuffer: 2 ** 26 }, (_, stdout, stderr) =>

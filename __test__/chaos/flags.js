@@ -1,6 +1,7 @@
 'use strict';
 
 const { readArguments, readPattern, refuse } = require('../../scripts/lib');
+const { DECIDING_RUNS } = require('./verdict');
 
 /** @typedef {import('./types').ClientName} ClientName */
 
@@ -15,20 +16,22 @@ const USAGE = `usage: npm run chaos -- [options]
 
 Injects faults into a Sentinel deployment while three apps write the same keys,
 then checks every write. Exits with 1 if this package misses a target.
+A time target must hold in the median run, and any other target in every run.
 
   --only REGEX     run the faults whose id matches
   --list           print the ids and targets of all faults
   --settings A,B   documented (the files in docs/operations) or defaults (those of
                    Redis); default both
-  --runs N         repeat each fault, and print medians of times and sums of counts
-                   (default 1, with --publish ${PUBLISHED_RUNS})
+  --runs N         run each fault N times, and print medians of times and sums of
+                   counts (default 1, or ${DECIDING_RUNS} if that run misses only time targets;
+                   with --publish ${PUBLISHED_RUNS})
   --clients A,B    any of ${CLIENTS.join(', ')} (default native)
   --compare        run all of these clients
   --server PATH    use this redis-server or valkey-server (also REDIS_SERVER_BIN)
   --json           print the results as JSON; progress goes to stderr
   --verbose        print the events that the clients emitted
   --publish        run the faults and clients of docs/failover on Node.js 24, and
-                   rewrite its tables (about 20 minutes)
+                   rewrite its tables and its picture (about 25 minutes)
   --no-write       with --publish: print the results only`;
 
 const OPTIONS = /** @type {const} */ ({
@@ -73,10 +76,11 @@ function readFlags() {
       '--publish replaces whole tables, so it cannot be combined with --only, --settings, --clients or --compare'
     );
   }
+  const defaultRuns = values.publish ? PUBLISHED_RUNS : undefined;
   return {
     publish: values.publish ?? false,
     only: readPattern(USAGE, '--only', values.only ?? '', 'i'),
-    runs: readRuns(values.runs ?? String(values.publish ? PUBLISHED_RUNS : 1)),
+    runs: values.runs === undefined ? defaultRuns : readRuns(values.runs),
     clients: values.compare ? CLIENTS : readList('--clients', values.clients ?? 'native', CLIENTS),
     settings: readList('--settings', values.settings ?? SETTINGS.join(), SETTINGS),
     server: values.server,

@@ -5,12 +5,13 @@ const { toShared, until } = require('../../scripts/workload/clock');
 const { finalState, readList } = require('../../scripts/workload/final-state');
 const { judge, reported, writeRate } = require('../../scripts/workload/oracle');
 const { closeContext, createContext } = require('./context');
+const { eventsOnceReported } = require('./run');
 const { addUp } = require('./summary');
 const { Workload } = require('./workload');
 
 /** @typedef {import('./types').Fault} Fault */
 /** @typedef {import('./types').ClientName} ClientName */
-/** @typedef {{workload: Workload, list: string}} Member */
+/** @typedef {{client: ClientName, workload: Workload, list: string}} Member */
 
 /** The client libraries that share one deployment. @type {ClientName[]} */
 const FLEET = ['native', 'ioredis', 'ioredis-6', 'node-redis', 'redis-py'];
@@ -34,7 +35,7 @@ async function join(client, { connection }) {
   await workload.start({ list, writers: 5, waiting: true });
   const writing = await until(() => workload.progress.acknowledged > 0, START_LIMIT_MS);
   if (!writing) throw new Error(`${client} did not write anything within ${START_LIMIT_MS} ms`);
-  return { workload, list };
+  return { client, workload, list };
 }
 
 /**
@@ -59,12 +60,14 @@ function judgeWaiting({ pushed, popped, lastItem, lastMessage }, left, over) {
  * @param {number} over when the fault was
  * @returns {Promise<import('./types').Outcome>}
  */
-async function evaluate({ workload, list }, { faultAt }, master, over) {
+async function evaluate({ client, workload, list }, { faultAt }, master, over) {
   const ledger = await workload.stop(SETTLE_MS);
   const items = await readList(master, list);
   const left = await master.cli('LRANGE', `${list}:queue`, 0, -1);
   const waited = /** @type {import('./types').Waited} */ (ledger.waited);
   const outcome = judge(ledger, { list: items, state: {} }, toShared(faultAt));
+
+  if (client === 'native') ledger.events = await eventsOnceReported([workload], outcome.lost);
   const abandoned = reported(ledger.events, 'abandoned');
   return {
     ...outcome,

@@ -9,22 +9,19 @@ const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { FAULTS, faultById } = require('./faults');
 const { readFlags } = require('./flags');
 const { writePages } = require('./report/page');
-const { sentence, terminalTable } = require('./report/terminal');
-const { ANNOUNCEMENT } = require('./report/format');
-const { FLEET, runFleet } = require('./fleet');
-const { APPS, SplitVote, runFault } = require('./run');
-const { summarize } = require('./summary');
+const { runLines, sentence, terminalTable } = require('./report/terminal');
+const { FLEET } = require('./fleet');
+const { measure, mustMeetTargets } = require('./measure');
 
 /** @typedef {import('./types').Fault} Fault */
 /** @typedef {import('./types').Row} Row */
 /** @typedef {ReturnType<typeof readFlags>} Flags */
-
-/** @typedef {{fault: Fault, settings: import('./types').Settings, clients: Flags['clients']}} Case one deployment */
+/** @typedef {import('./types').Case} Case */
 
 /** @type {Flags['clients']} */
 const MAIN = ['native', 'ioredis', 'ioredis-failover'];
 /**
- * The rows of docs/failover. Five runs of each have to stay near 20 minutes.
+ * The rows of docs/failover. Five runs of each have to stay near 25 minutes.
  * @type {Array<[id: string, clients: Flags['clients'], settings?: Case['settings']]>}
  */
 const PUBLISHED = [
@@ -41,9 +38,6 @@ const PUBLISHED = [
   ['fleet', FLEET],
   ['fleet-plain', FLEET]
 ];
-/** When a failure is detected depends on the time since a Sentinel's last PING, so the runs are spread over this period. */
-const PING_PERIOD_MS = 1000;
-const MOST_SPLIT_VOTES = 3;
 /** The version that jambonz runs on. */
 const PUBLISHED_NODE = '24';
 
@@ -75,64 +69,25 @@ function casesOf({ publish, only, clients, settings }) {
 }
 
 /**
- * A run that ends without a result is reported, and the other runs still count.
- * @param {Case} measured
- * @param {Flags} flags
- * @param {import('../../scripts/servers/server-config').TlsFiles} [tls] for the documented settings
- * @returns {Promise<Row[]>} one for each client
- */
-async function measure({ fault, settings, clients }, { runs, verbose, publish }, tls) {
-  const { id, title, against = ANNOUNCEMENT, targets } = fault;
-  const deployment = { settings, tls: settings === 'documented' ? tls : undefined };
-  /** @type {import('./types').Outcome[][]} */
-  const results = [];
-  /** @type {string | undefined} */
-  let error;
-  let splitVotes = 0;
-  for (let count = 0; count < runs; count++) {
-    const delay = (PING_PERIOD_MS * count) / runs;
-    try {
-      results.push(
-        fault.fleet
-          ? await runFleet(fault, { deployment, brief: publish })
-          : [await runFault(fault, clients[0], { deployment, apps: APPS, delay, brief: publish })]
-      );
-    } catch (thrown) {
-      if (thrown instanceof SplitVote && splitVotes < MOST_SPLIT_VOTES) {
-        progress(`${title}: ${thrown.message}, so the run is repeated`);
-        splitVotes++;
-        count--;
-        continue;
-      }
-      const lines = String(/** @type {Error} */ (thrown).message).split('\n');
-      error = lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0];
-    }
-  }
-  if (verbose) results.flat().forEach(printEvents);
-  return clients.map((client, i) => {
-    const outcomes = results.map((result) => result[i]);
-    const summary = outcomes.length > 0 ? summarize(outcomes) : undefined;
-    const missed = targets.filter((check) => summary && !check.holds(summary)).map(({ text }) => text);
-    return { id, fault: title, against, settings, client, outcomes, summary, missed, error, splitVotes };
-  });
-}
-
-/**
  * @param {Flags} flags
  * @param {{version: string, flavour: string, tls: boolean}} server
  */
 async function runAll(flags, server) {
   const files = server.tls ? await makeCertificates(temporaryFolder('chaos-')) : undefined;
   if (!files) progress('This server was built without TLS, so the documented settings run in plain text.');
+  const tls = files && { ca: files.ca, ...files.server };
   /** @type {Row[]} */
   const rows = [];
   for (const each of casesOf(flags)) {
     const { fault, settings } = each;
     const reason = fault.unless?.({ ...server, settings });
     if (reason) progress(`${fault.title} | ${settings}: not run, ${reason}`);
-    const measured = reason ? [] : await measure(each, flags, files && { ca: files.ca, ...files.server });
+    const measured = reason ? [] : await measure(each, { ...flags, tls, progress });
     rows.push(...measured);
-    for (const row of measured) progress(sentence(row));
+    for (const row of measured) {
+      if (flags.verbose) row.outcomes.forEach(printEvents);
+      progress([sentence(row), ...runLines(row)].join('\n'));
+    }
   }
   return rows;
 }
@@ -158,11 +113,10 @@ async function main() {
   const rows = await runAll(flags, server);
   if (rows.length === 0) throw new Error('none of the selected faults can run on these settings');
   process.stdout.write(`${flags.json ? JSON.stringify(rows, null, 1) : `\n${terminalTable(rows)}`}\n`);
-  // Other clients are measured for comparison. Only `redis-native failover` guarantees anything to them.
-  const isPromise = (/** @type {Row} */ { id, client }) =>
-    client === 'native' || faultById(id).fleet === 'all';
-  const failures = rows.filter((row) => isPromise(row) && (row.error || row.missed.length > 0));
-  if (flags.write) writePages({ server, rows, failures, runs: flags.runs });
+  const failures = rows.filter(
+    ({ id, client, error, missed }) => mustMeetTargets(faultById(id), client) && (error || missed.length > 0)
+  );
+  if (flags.write) writePages({ server, rows, failures, runs: Number(flags.runs) });
   if (failures.length > 0) process.exitCode = 1;
 }
 

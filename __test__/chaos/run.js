@@ -8,6 +8,7 @@ const {
   firstWriteAfter,
   firstWriteSince,
   judge,
+  repliesPerSecond,
   staleReads,
   writeRate
 } = require('../../scripts/workload/oracle');
@@ -66,18 +67,38 @@ async function startLoad({ workload, peers, peerRoutes, client, connection, depl
  * @param {import('./types').Ledger} ledger
  * @param {import('../../scripts/workload/final-state').FinalState} final
  * @param {import('./types').Injected} injected
+ * @returns {Pick<Outcome, 'firstWrite' | 'afterPromotion'>}
  */
 function firstWrite({ promotions, faultAt }, { entries }, final, { reference, firstWriteOn }) {
-  if (reference === undefined) return undefined;
-  if (reference === null) return null;
-  const at = toShared(reference.at);
+  if (!reference) return { firstWrite: reference };
+  /** @type {(first: number | null, at?: number) => number | null} */
+  const since = (first, at) => (first === null || at === undefined ? null : first - toShared(at));
+  if (firstWriteOn === 'same')
+    return { firstWrite: since(firstWriteSince(entries, final.list, toShared(reference.at)), reference.at) };
+
   // A second failover may have replaced the announced node.
   const promoted = reference.message ? Number(reference.message.split(' ')[4]) : final.node.port;
-  const first =
-    firstWriteOn === 'same'
-      ? firstWriteSince(entries, final.list, at)
-      : firstWriteAfter(entries, final.list, promotions.promotionOf(promoted, faultAt));
-  return first === null ? null : first - at;
+  const promotion = promotions.promotionOf(promoted, faultAt);
+  const first = firstWriteAfter(entries, final.list, promotion);
+  return { firstWrite: since(first, reference.at), afterPromotion: since(first, promotion?.at) };
+}
+
+/**
+ * @param {FaultContext} context
+ * @returns {number | undefined} the longest time from the start of a leader's selection until the observer saw a promotion
+ */
+function promotionTook({ watch, promotions }) {
+  const timesOf = (/** @type {string} */ name) =>
+    watch.events.filter(({ channel }) => channel === name).map(({ at }) => at);
+  const starts = timesOf('+failover-state-select-slave');
+  const seen = promotions.turns.filter(({ role }) => role === 'master').map(({ at }) => at);
+  // A second failover may select the first master before its demotion. No role changes then, so the leader's event counts.
+  const ends = [...seen, ...timesOf('+failover-state-wait-promotion')];
+  const durations = starts.flatMap((start, i) => {
+    const end = ends.find((at) => at >= start && at < (starts[i + 1] ?? Infinity));
+    return end === undefined ? [] : [end - start];
+  });
+  return durations.length === 0 ? undefined : Math.max(...durations);
 }
 
 /**
@@ -95,9 +116,10 @@ async function eventsOnceReported(workloads, lost) {
 /**
  * @param {FaultContext} context
  * @param {import('./types').Injected} injected
+ * @param {import('./types').Span} [span]
  * @returns {Promise<Outcome>}
  */
-async function evaluate(context, injected) {
+async function evaluate(context, injected, span) {
   const settle = context.client === 'native' ? SETTLE_MS.native : SETTLE_MS.other;
   const workloads = [context.workload, ...context.peers, ...context.newcomers];
   const ledgers = await Promise.all(workloads.map((workload) => workload.stop(settle)));
@@ -124,7 +146,9 @@ async function evaluate(context, injected) {
     unreported: Math.max(0, lost - abandoned),
     madeAgain: reported(ledger.events, 'madeAgain'),
     ...staleReads(ledger.entries, demotion && toShared(demotion.at)),
-    firstWrite: firstWrite(context, ledger, final, injected),
+    ...firstWrite(context, ledger, final, injected),
+    promotionTook: promotionTook(context),
+    replies: span && repliesPerSecond(ledger.entries, toShared(context.faultAt), span),
     extras: { ...injected.extras, ...injected.extrasOf?.(ledger) },
     events: ledger.events
   };
@@ -142,6 +166,7 @@ async function evaluate(context, injected) {
  * @param {boolean} [changes.brief] see `FaultContext`
  * @param {number} [changes.limit] see `FaultContext`
  * @param {number} [changes.tail] ms for which the load continues after the fault
+ * @param {import('./types').Span} [changes.span] the period whose replies the outcome lists
  * @returns {Promise<Outcome>}
  */
 async function runFault(fault, client, changes = {}) {
@@ -152,20 +177,22 @@ async function runFault(fault, client, changes = {}) {
     delay = 0,
     brief,
     limit,
+    span,
     tail = brief ? TAIL_MS / 2 : TAIL_MS
   } = changes;
   const own = { ...fault, deployment: { ...fault.deployment, ...deployment }, load: load ?? fault.load };
   const context = await createContext(client, own, { limit, brief, apps: own.startsWorkload ? 1 : apps });
   try {
     if (!own.startsWorkload) await startLoad(context, own);
-    await sleep(delay);
+    await sleep(delay + (span?.before ?? 0));
     context.faultAt = performance.now();
     const injected = await own.inject(context).finally(() => throwIfSplitVote(context));
     if (!own.startsWorkload) await sleep(tail);
-    return await evaluate(context, injected);
+    if (span) await sleep(Math.max(0, context.faultAt + span.after - performance.now()));
+    return await evaluate(context, injected, span);
   } finally {
     await closeContext(context);
   }
 }
 
-module.exports = { APPS, SplitVote, runFault };
+module.exports = { APPS, SplitVote, eventsOnceReported, runFault };

@@ -1,30 +1,8 @@
 'use strict';
 
+// Targets that must hold in every run. Those about time are in time-targets.js.
+
 /** @typedef {import('./types').Check} Check */
-
-/** @param {number} ms @returns {Check} */
-const earlierBy = (ms) => ({
-  text: `the first write at least ${ms} ms before +switch-master`,
-  holds: ({ firstWrite }) => typeof firstWrite === 'number' && firstWrite <= -ms
-});
-
-/** @param {number} ms @returns {Check} */
-const writesWithin = (ms) => ({
-  text: `the first write within ${ms} ms`,
-  holds: ({ firstWrite }) => typeof firstWrite === 'number' && firstWrite <= ms
-});
-
-/** @param {number} ms @returns {Check} */
-const stallAtMost = (ms) => ({
-  text: `no write takes longer than ${ms} ms`,
-  holds: ({ longestStall }) => longestStall !== undefined && longestStall <= ms
-});
-
-/** @param {number} ms @returns {Check} */
-const staleAtMost = (ms) => ({
-  text: `no stale read later than ${ms} ms after the demotion`,
-  holds: ({ stale, staleFor }) => stale === 0 || staleFor <= ms
-});
 
 /** @type {Check} */
 const nothingFails = {
@@ -47,16 +25,6 @@ const onlyMaybeExecuted = {
 
 /**
  * @param {string} extra
- * @param {number} most
- * @returns {Check}
- */
-const atMost = (extra, most) => ({
-  text: `${extra} at most ${most}`,
-  holds: ({ extras }) => typeof extras[extra] === 'number' && Number(extras[extra]) <= most
-});
-
-/**
- * @param {string} extra
  * @param {number} wanted
  * @returns {Check}
  */
@@ -64,16 +32,6 @@ const exactly = (extra, wanted) => ({
   text: `${extra} is ${wanted}`,
   holds: ({ extras }) => extras[extra] === wanted
 });
-
-/** Milliseconds by which one run differs from another. */
-const NOISE_MS = 300;
-
-/** @type {Check} where clients that wait for the announcement were beside this one */
-const noWorseThanWaiting = {
-  text: 'writes take no longer than with clients that wait for +switch-master',
-  holds: ({ longestStall, extras }) =>
-    longestStall !== undefined && longestStall <= Number(extras['longest write of others (ms)']) + NOISE_MS
-};
 
 /** @type {Check} */
 const lossReported = {
@@ -119,15 +77,9 @@ module.exports = {
   UNPLANNED,
   allowingResend,
   inOrder,
-  atMost,
-  earlierBy,
   exactly,
-  noWorseThanWaiting,
   nothingFails,
   nothingLost,
   nothingTwice,
-  nothingUnsettled,
-  staleAtMost,
-  stallAtMost,
-  writesWithin
+  nothingUnsettled
 };

@@ -125,12 +125,19 @@ export interface Fault {
   /** A reason why it cannot be run on this server. */
   unless?(server: { version: string; flavour: string; settings: Settings }): string | undefined;
   inject(context: FaultContext): Promise<Injected>;
-  targets: Check[];
+  targets: Target[];
 }
 
 /** What one run measured. Times are ms; null stands for never, undefined for "does not apply". */
 export interface Outcome {
+  /** Relative to the fault's reference. */
   firstWrite?: number | null;
+  /** The same write, relative to the moment at which the observer saw the promotion. */
+  afterPromotion?: number | null;
+  /** From the start of the selection of a replica until the observer saw its promotion; the longest of the run. */
+  promotionTook?: number;
+  /** Successful writes per second, in each step of the run's `Span`. */
+  replies?: number[];
   longestStall?: number;
   acknowledged: number;
   lost: number;
@@ -167,9 +174,41 @@ export interface Summary extends Omit<Outcome, 'events' | 'lostAt' | 'lostSecond
   runs: number;
 }
 
+/** A target that must hold in every run. */
 export interface Check {
   text: string;
-  holds(summary: Summary): boolean;
+  holds(outcome: Outcome): boolean;
+}
+
+/** A target that must hold in the median run. Both times are ms. */
+export interface TimeTarget {
+  text: string;
+  took(outcome: Outcome): number | null | undefined;
+  limit(outcome: Outcome): number;
+}
+
+export type Target = Check | TimeTarget;
+
+/** A time target in one run. */
+export interface Timing {
+  text: string;
+  took: number | null;
+  limit: number;
+  isMet: boolean;
+}
+
+/** For how many ms the load runs at least before and after the fault, and in which steps its replies are counted. */
+export interface Span {
+  before: number;
+  after: number;
+  step: number;
+}
+
+/** The clients of one deployment. */
+export interface Case {
+  fault: Fault;
+  settings: Settings;
+  clients: ClientName[];
 }
 
 export interface Row {
@@ -180,6 +219,8 @@ export interface Row {
   client: ClientName;
   summary?: Summary;
   outcomes: Outcome[];
+  /** For each outcome. */
+  timings: Timing[][];
   missed: string[];
   /** Runs that were repeated because the Sentinels elected no leader. */
   splitVotes: number;

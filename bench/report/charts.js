@@ -2,7 +2,7 @@
 
 // Horizontal bars with their figures, a panel for each case. Each panel has a scale of its own.
 
-const { OTHER_COLOURS, OWN_COLOURS, drawing, text } = require('./svg');
+const { BOLD, OTHER_COLOURS, OWN_COLOURS, bar, drawing, text } = require('./svg');
 const { CLIENTS, OWN } = require('../clients');
 const { decimal, rate } = require('./format');
 
@@ -12,7 +12,6 @@ const { decimal, rate } = require('./format');
 const SHOWN = /^(?:get64.*|hgetall@100|get200k@10|get1m@10)$/;
 const WIDTH = { panel: 480, label: 168, bar: 220 };
 const STEP = 21;
-const BOLD = 'font-weight="bold"';
 
 /** @type {Record<string, Chart>} */
 const CHARTS = {
@@ -36,14 +35,10 @@ function panel({ title, seen }, { parts, format }, left, top) {
   const drawn = bars.flatMap(({ id, label, values }, row) => {
     const [colours, weight] = id === OWN ? [OWN_COLOURS, BOLD] : [OTHER_COLOURS, ''];
     const y = top + (row + 1) * STEP;
-    let x = left + WIDTH.label;
+    const x = left + WIDTH.label;
     const name = text(x - 8, y, label.replace('@jambonz/', ''), `text-anchor="end" ${weight}`);
-    const boxes = values.map((value, i) => {
-      const width = Math.round(value * scale);
-      x += width;
-      return `<rect x="${x - width}" y="${y - 12}" width="${width}" height="15" fill="${colours[i]}"/>`;
-    });
-    return [name, ...boxes, text(x + 6, y, values.map(format).join(' + '), weight)];
+    const widths = values.map((value) => value * scale);
+    return [name, bar(x, y, { widths, colours, figure: values.map(format).join(' + '), label: weight })];
   });
   return text(left, top, title, BOLD) + drawn.join('');
 }

@@ -61,6 +61,21 @@ function writeRate({ entries, stoppedAt }) {
 }
 
 /**
+ * @param {Entry[]} entries
+ * @param {number} faultAt shared clock
+ * @param {{before: number, after: number, step: number}} span in ms around the fault
+ * @returns {number[]} the acknowledged writes per second, for each step
+ */
+function repliesPerSecond(entries, faultAt, { before, after, step }) {
+  const rates = Array.from({ length: (before + after) / step }, () => 0);
+  for (const { settled } of entries.filter((entry) => isWrite(entry) && acknowledged(entry))) {
+    const i = Math.floor((Number(settled) - faultAt + before) / step);
+    if (i >= 0 && i < rates.length) rates[i] += 1000 / step;
+  }
+  return rates;
+}
+
+/**
  * Finds when the promoted node first acknowledged a write as master.
  * @param {Entry[]} entries
  * @param {string[]} list of that node
@@ -150,4 +165,13 @@ function reported(events, field) {
   return reports.reduce((sum, { detail }) => sum + detail.commands[field], 0);
 }
 
-module.exports = { reported, judge, firstWriteAfter, firstWriteSince, staleReads, longestStall, writeRate };
+module.exports = {
+  reported,
+  judge,
+  firstWriteAfter,
+  firstWriteSince,
+  staleReads,
+  longestStall,
+  repliesPerSecond,
+  writeRate
+};

@@ -26,6 +26,8 @@ class PromotionWatch {
   constructor(nodes) {
     /** @type {Turn[]} */
     this.turns = [];
+    /** When each reply arrived. @type {Array<{node: RedisServer, at: number}>} */
+    this.replies = [];
     this.running = true;
     this.done = Promise.all(nodes.map((node) => this.#follow(node)));
   }
@@ -43,6 +45,7 @@ class PromotionWatch {
       const client = await connectResp({ ...node.connection, timeout: TIMEOUT_MS }).catch(() => undefined);
       while (client && this.running && !client.failure) {
         const seen = await look(client).catch(() => undefined);
+        if (seen) this.replies.push({ node, at: performance.now() });
         if (seen && last && seen.role !== last.role) {
           const role = /** @type {'master' | 'slave'} */ (seen.role);
           this.turns.push({ node, at: performance.now(), role, length: last.length });
@@ -67,6 +70,19 @@ class PromotionWatch {
   /** @param {number} port @returns {Turn | undefined} the first demotion of a node */
   demotionOf(port) {
     return this.turns.find(({ node, role }) => node.port === port && role === 'slave');
+  }
+
+  /**
+   * On a healthy node, this shows for how long the machine has kept a plain client waiting.
+   * @param {RedisServer} node
+   * @param {number} from
+   * @param {number} [to]
+   * @returns {number} the longest time in this period without a reply of the node, in ms
+   */
+  longestWait(node, from, to = performance.now()) {
+    const during = this.replies.filter((reply) => reply.node === node && reply.at > from && reply.at < to);
+    const times = [from, ...during.map(({ at }) => at), to];
+    return times.slice(1).reduce((longest, at, i) => Math.max(longest, at - times[i]), 0);
   }
 }
 

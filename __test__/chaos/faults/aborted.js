@@ -3,10 +3,13 @@
 // A failover starts and is aborted, so the old master stays.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { SAFE, writesWithin } = require('../targets');
+const { SAFE } = require('../targets');
+const { writesWithin } = require('../time-targets');
 const { heard, minutesByDefault, portIn, withFailoverTimeouts } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
+
+const TARGETS = [writesWithin(100, "the leader's abort event"), ...SAFE];
 
 /** @type {Fault} */
 const noGoodReplica = {
@@ -22,7 +25,7 @@ const noGoodReplica = {
     const reference = await heard(context, '-failover-abort-no-good-slave', 3_000);
     return { reference, firstWriteOn: 'same' };
   },
-  targets: [writesWithin(100), ...SAFE]
+  targets: TARGETS
 };
 
 /** The replica resumes this long after the abort, and promotes itself although the Sentinels no longer want it. */
@@ -48,7 +51,7 @@ const promotionTimeout = {
     replica?.resume();
     return { reference, firstWriteOn: 'same' };
   },
-  targets: [writesWithin(100), ...SAFE]
+  targets: TARGETS
 };
 
 module.exports = { noGoodReplica, promotionTimeout };

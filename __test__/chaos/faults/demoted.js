@@ -2,7 +2,8 @@
 
 // The master becomes a replica. It rejects writes, but keeps its connections open.
 
-const { SAFE, nothingFails, staleAtMost } = require('../targets');
+const { SAFE, nothingFails } = require('../targets');
+const { staleAtMost } = require('../time-targets');
 const { announced, oldMasterDemoted } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */

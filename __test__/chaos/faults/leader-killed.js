@@ -3,26 +3,29 @@
 // The Sentinel that leads the failover is killed after selecting a replica and before announcing it.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { SAFE, UNPLANNED, allowingResend, writesWithin } = require('../targets');
-const { announced, heard, minutesByDefault, withFailoverTimeouts } = require('./steps');
+const { SAFE, UNPLANNED, allowingResend } = require('../targets');
+const { writesWithin } = require('../time-targets');
+const { announced, connectPlainly, heard, minutesByDefault, withFailoverTimeouts } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
 /** @typedef {import('../types').FaultContext} FaultContext */
 
 /** How long to observe the remaining Sentinels, which keep the old master. */
 const WATCH_MS = 1_500;
-const TARGETS = [...allowingResend(SAFE), writesWithin(50)];
-const CRASH_TARGETS = [...allowingResend(UNPLANNED), writesWithin(50)];
+const RECONNECTION = "reconnection of a plain client after the leader's death";
+const TARGETS = [...allowingResend(SAFE), writesWithin(50, `the ${RECONNECTION}`)];
+const CRASH_TARGETS = [...allowingResend(UNPLANNED), writesWithin(50, '+switch-master')];
 
 /**
  * @param {FaultContext} context
  * @param {string} channel the event on which its publisher is killed
+ * @returns the killed Sentinel
  */
 async function killLeaderOn(context, channel) {
   const event = await heard(context, channel);
   const leader = context.deployment.sentinels.find(({ port }) => port === event?.sentinel);
   leader?.kill();
-  return performance.now();
+  return leader;
 }
 
 /** The events after the leader has selected a replica, and after it has sent REPLICAOF NO ONE. */
@@ -34,11 +37,13 @@ const [SELECTED, PROMOTING] = ['+selected-slave', '+failover-state-wait-promotio
  * @returns {Pick<Fault, 'against' | 'inject'>}
  */
 const planned = (channel) => ({
-  against: 'death of the leader',
+  against: 'plain reconnection',
   async inject(context) {
-    const died = killLeaderOn(context, channel);
-    await context.deployment.failover();
-    const at = await died;
+    const { deployment } = context;
+    const [leader] = await Promise.all([killLeaderOn(context, channel), deployment.failover()]);
+    const [remaining] = deployment.sentinels.filter((sentinel) => sentinel !== leader);
+    await connectPlainly(deployment, remaining);
+    const at = performance.now();
     await sleep(WATCH_MS);
     return { reference: { at }, firstWriteOn: 'same' };
   }

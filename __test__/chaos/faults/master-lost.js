@@ -3,7 +3,8 @@
 // The master fails without warning.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { UNPLANNED, earlierBy, staleAtMost } = require('../targets');
+const { UNPLANNED } = require('../targets');
+const { FOLLOWS_PROMOTION, staleAtMost } = require('../time-targets');
 const { announced, oldMasterDemoted } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
@@ -16,7 +17,7 @@ const kill = {
     context.deployment.master.kill();
     return { reference: await announced(context) };
   },
-  targets: [earlierBy(700), ...UNPLANNED]
+  targets: [...FOLLOWS_PROMOTION, ...UNPLANNED]
 };
 
 /** @type {Fault} */
@@ -27,7 +28,7 @@ const stop = {
     context.deployment.master.pause();
     return { reference: await announced(context) };
   },
-  targets: [earlierBy(600), ...UNPLANNED]
+  targets: [...FOLLOWS_PROMOTION, ...UNPLANNED]
 };
 
 /** @type {Fault} */
@@ -38,7 +39,7 @@ const shutdown = {
     context.deployment.master.kill('SIGTERM');
     return { reference: await announced(context) };
   },
-  targets: [earlierBy(600), ...UNPLANNED]
+  targets: [...FOLLOWS_PROMOTION, ...UNPLANNED]
 };
 
 /** Long enough for the timeouts of the other clients to fire. */
@@ -58,7 +59,7 @@ const zombie = {
     await oldMasterDemoted(context);
     return { reference };
   },
-  targets: [earlierBy(600), staleAtMost(500), ...UNPLANNED]
+  targets: [...FOLLOWS_PROMOTION, staleAtMost(500), ...UNPLANNED]
 };
 
 /** @type {Fault} */
@@ -70,7 +71,7 @@ const killAndHungSentinel = {
     context.deployment.master.kill();
     return { reference: await announced(context) };
   },
-  targets: [earlierBy(700), ...UNPLANNED]
+  targets: [...FOLLOWS_PROMOTION, ...UNPLANNED]
 };
 
 module.exports = { kill, stop, shutdown, zombie, killAndHungSentinel };

@@ -4,7 +4,14 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Workload } = require('../workload');
-const { SAFE, UNPLANNED, earlierBy, nothingFails, staleAtMost, stallAtMost } = require('../targets');
+const { SAFE, UNPLANNED, nothingFails } = require('../targets');
+const {
+  FOLLOWS_PROMOTION,
+  LONG_SWITCH_MS,
+  SWITCH_MS,
+  holdsForPromotion,
+  staleAtMost
+} = require('../time-targets');
 const { announced, heard, oldMasterDemoted } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
@@ -21,7 +28,7 @@ const planned = {
     await oldMasterDemoted(context);
     return { reference };
   },
-  targets: [earlierBy(800), stallAtMost(300), nothingFails, staleAtMost(500), ...SAFE]
+  targets: [...FOLLOWS_PROMOTION, holdsForPromotion(SWITCH_MS), nothingFails, staleAtMost(500), ...SAFE]
 };
 
 /** @type {Fault} */
@@ -38,7 +45,7 @@ const coordinated = {
     await oldMasterDemoted(context);
     return { reference };
   },
-  targets: [stallAtMost(500), nothingFails, staleAtMost(500), ...SAFE]
+  targets: [holdsForPromotion(LONG_SWITCH_MS), nothingFails, staleAtMost(500), ...SAFE]
 };
 
 /** In the order in which Sentinels publish them. */
@@ -73,7 +80,7 @@ const newcomers = {
     await oldMasterDemoted(context);
     return { reference };
   },
-  targets: [stallAtMost(500), nothingFails, ...SAFE]
+  targets: [holdsForPromotion(LONG_SWITCH_MS), nothingFails, ...SAFE]
 };
 
 /** Retries until the Sentinel has discovered a replica of the new master. @param {FaultContext} context */
@@ -104,7 +111,7 @@ const twice = {
     return {};
   },
   // The second failover may promote a replica that has not yet caught up with the first new master.
-  targets: [stallAtMost(500), nothingFails, ...UNPLANNED]
+  targets: [holdsForPromotion(LONG_SWITCH_MS), nothingFails, ...UNPLANNED]
 };
 
 module.exports = { planned, coordinated, newcomers, twice };

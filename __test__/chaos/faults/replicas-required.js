@@ -5,18 +5,16 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { SAFE, UNPLANNED, nothingFails, nothingLost } = require('../targets');
+const { LONG_SWITCH_MS } = require('../time-targets');
 const { kill } = require('./master-lost');
 const { planned } = require('./planned');
 
 /** @typedef {import('../types').Fault} Fault */
-/** @typedef {import('../types').Check} Check */
 
 const WAIT = { options: { waitReplicas: 1 } };
 const MINIMUM = { deployment: { args: ['min-replicas-to-write 1', 'min-replicas-max-lag 10'] } };
 
 const REFUSAL = 'new master without a replica (ms)';
-/** The hold before the promotion, and the interval at which the client asks for the replicas. */
-const MARGIN_MS = 500;
 const POLL_MS = 50;
 
 /**
@@ -35,11 +33,11 @@ async function measureRefusal({ deployment, promotions, faultAt, limit }) {
   return null;
 }
 
-/** @type {Check} */
+/** @type {import('../types').TimeTarget} */
 const waitsOnlyForRedis = {
-  text: `no write takes ${MARGIN_MS} ms longer than the new master is without a replica`,
-  holds: ({ longestStall, extras }) =>
-    longestStall !== undefined && longestStall <= Number(extras[REFUSAL]) + MARGIN_MS
+  text: `no write takes ${LONG_SWITCH_MS} ms longer than the promotion plus the time for which the new master has no replica`,
+  took: ({ longestStall }) => longestStall,
+  limit: ({ promotionTook, extras }) => Number(promotionTook) + Number(extras[REFUSAL]) + LONG_SWITCH_MS
 };
 
 /** @type {Fault[]} */

@@ -6,20 +6,22 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { watchSentinels } = require('../../../scripts/servers/sentinel-events');
 const { toShared, until, within } = require('../../../scripts/workload/clock');
 const { longestStall } = require('../../../scripts/workload/oracle');
+const { SAFE, exactly, nothingFails, nothingUnsettled } = require('../targets');
 const {
-  SAFE,
-  atMost,
-  earlierBy,
-  exactly,
-  nothingFails,
-  nothingUnsettled,
-  stallAtMost
-} = require('../targets');
-const { announced, connectionsOf } = require('./steps');
+  FOLLOWS_PROMOTION,
+  OBSERVER_WAIT,
+  SWITCH_MS,
+  exceedsByAtMost,
+  holdsForPromotion
+} = require('../time-targets');
+const { announced, connectPlainly, connectionsOf } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
 /** @typedef {import('../types').FaultContext} FaultContext */
 /** @typedef {import('../../../scripts/servers/redis-server').RedisServer} RedisServer */
+
+const FIRST_ANSWER = 'first answer (ms)';
+const PLAIN_ANSWER = 'first answer of a plain client (ms)';
 
 /** @type {Fault} */
 const hungAtStart = {
@@ -29,11 +31,17 @@ const hungAtStart = {
   async inject({ deployment, workload, client, connection, limit }) {
     for (const sentinel of deployment.sentinels.slice(0, 2)) sentinel.pause();
     await workload.connect(client, connection);
-    const answer = await within(workload.call('set', 'first', '1'), limit);
+    const start = performance.now();
+    const [answer, plain] = await Promise.all([
+      within(workload.call('set', 'first', '1'), limit),
+      connectPlainly(deployment, deployment.sentinels[2]).then(() => performance.now() - start)
+    ]);
     const failed = answer?.code ? 1 : 0;
-    return { extras: { 'first answer (ms)': answer && answer.settled - answer.issued, failed } };
+    return {
+      extras: { [FIRST_ANSWER]: answer && answer.settled - answer.issued, [PLAIN_ANSWER]: plain, failed }
+    };
   },
-  targets: [atMost('first answer (ms)', 500), exactly('failed', 0), nothingUnsettled]
+  targets: [exceedsByAtMost(FIRST_ANSWER, 450, PLAIN_ANSWER), exactly('failed', 0), nothingUnsettled]
 };
 
 /** @param {RedisServer} sentinel */
@@ -61,25 +69,33 @@ const allDown = {
   title: 'all Sentinels die and come back, then a planned failover',
   load: { writers: 20, hashers: 2 },
   async inject(context) {
-    const { deployment, watch, faultAt } = context;
+    const { deployment, watch, promotions, faultAt } = context;
     for (const sentinel of deployment.sentinels) sentinel.kill();
     await sleep(DOWN_MS);
     const upAt = performance.now();
     const delays = await Promise.all(deployment.sentinels.map(followedAgain));
     const followed = Math.max(...delays);
+    const extras = {
+      'followed again (ms)': Number.isFinite(followed) ? followed : null,
+      [OBSERVER_WAIT]: promotions.longestWait(deployment.master, faultAt)
+    };
+
     await deployment.waitUntilReady();
     watch.close();
     Object.assign(context, { watch: await watchSentinels(deployment), faultAt: performance.now() });
     await deployment.failover();
     const reference = await announced(context);
-    const extras = { 'followed again (ms)': Number.isFinite(followed) ? followed : null };
-    return { reference, extras, extrasOf: (ledger) => stallBetween(ledger, faultAt, upAt) };
+    return {
+      reference,
+      extras,
+      extrasOf: (ledger) => ({ 'stall while down (ms)': stallBetween(ledger, faultAt, upAt) })
+    };
   },
   targets: [
-    atMost('followed again (ms)', 1_000),
-    atMost('stall while down (ms)', 100),
-    earlierBy(800),
-    stallAtMost(300),
+    exceedsByAtMost('followed again (ms)', 1_000),
+    exceedsByAtMost('stall while down (ms)', 100),
+    ...FOLLOWS_PROMOTION,
+    holdsForPromotion(SWITCH_MS),
     nothingFails,
     ...SAFE
   ]
@@ -93,7 +109,7 @@ const allDown = {
 function stallBetween({ entries, events, stoppedAt }, from, to) {
   const [first, last] = [toShared(from), toShared(to)];
   const during = entries.filter(({ issued }) => issued >= first && issued < last);
-  return { 'stall while down (ms)': longestStall({ entries: during, events, stoppedAt }) };
+  return longestStall({ entries: during, events, stoppedAt });
 }
 
 /** @type {Fault} */
@@ -102,15 +118,20 @@ const otherGroup = {
   title: 'another master group on the same Sentinels fails over',
   deployment: { groups: ['other'] },
   async inject(context) {
-    const { deployment, watch, faultAt, limit } = context;
+    const { deployment, watch, promotions, faultAt, limit } = context;
     const before = await connectionsOf(deployment.master);
     deployment.groups.other.master.kill();
     await within(watch.firstSwitchMaster('other', { since: faultAt, timeout: limit }), limit);
     await sleep(1_500);
     const after = await connectionsOf(deployment.master);
-    return { extras: { reconnects: after.filter((id) => !before.includes(id)).length } };
+    const reconnects = after.filter((id) => !before.includes(id)).length;
+    const end = performance.now();
+    return {
+      extras: { reconnects, [OBSERVER_WAIT]: promotions.longestWait(deployment.master, faultAt, end) },
+      extrasOf: (ledger) => ({ 'stall (ms)': stallBetween(ledger, faultAt, end) })
+    };
   },
-  targets: [exactly('reconnects', 0), stallAtMost(100), nothingFails, ...SAFE]
+  targets: [exactly('reconnects', 0), exceedsByAtMost('stall (ms)', 100), nothingFails, ...SAFE]
 };
 
 module.exports = { hungAtStart, allDown, otherGroup };

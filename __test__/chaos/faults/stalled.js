@@ -5,16 +5,14 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startWaiting, stopWaiting } = require('../baseline-clients');
-const { SAFE, noWorseThanWaiting, nothingFails, stallAtMost } = require('../targets');
+const { SAFE, nothingFails } = require('../targets');
+const { LONG_SWITCH_MS, holdsForPromotion, noWorseThanWaiting } = require('../time-targets');
 const { announced, heard, oldMasterDemoted, portIn } = require('./steps');
 const { coordinated } = require('./planned');
 
 /** @typedef {import('../types').Fault} Fault */
 /** @typedef {import('../types').FaultContext} FaultContext */
 /** @typedef {import('../../../scripts/servers/redis-server').RedisServer} RedisServer */
-
-/** Allowed for the promotion itself, once the hung server has resumed. */
-const SWITCH_MS = 500;
 
 /**
  * @param {string} id
@@ -46,7 +44,7 @@ const stalled = (id, title, who, duration, { failover = [], ...changes } = {}) =
     await oldMasterDemoted(context);
     return { reference, extras: await stopWaiting(context, waiting) };
   },
-  targets: [stallAtMost(duration + SWITCH_MS), nothingFails, ...SAFE],
+  targets: [holdsForPromotion(LONG_SWITCH_MS), nothingFails, ...SAFE],
   ...changes
 });
 

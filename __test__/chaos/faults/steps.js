@@ -101,12 +101,23 @@ async function withFailoverTimeouts(context, count) {
   return { ...context, limit: context.limit + count * Number(master['failover-timeout']) };
 }
 
+/**
+ * Does the least that a client needs to find the master: it asks a Sentinel, and connects to the master.
+ * @param {FaultContext['deployment']} deployment whose first master is still the master
+ * @param {import('../../../scripts/servers/redis-server').RedisServer} sentinel a healthy one
+ */
+async function connectPlainly({ master, name }, sentinel) {
+  await sentinel.cli('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name);
+  await master.cli('PING');
+}
+
 /** @type {import('../types').Fault['unless']} for a fault that waits for `failover-timeout` */
 const minutesByDefault = ({ settings }) =>
   settings === 'defaults' ? 'it waits for failover-timeout, which is three minutes by default' : undefined;
 
 module.exports = {
   announced,
+  connectPlainly,
   connectionsOf,
   heard,
   isolate,

@@ -7,7 +7,8 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { startWaiting, stopWaiting } = require('../baseline-clients');
 const { DEFAULTS } = require('../../../lib/options');
 const { until } = require('../../../scripts/workload/clock');
-const { SAFE, UNPLANNED, allowingResend, noWorseThanWaiting, stallAtMost } = require('../targets');
+const { SAFE, UNPLANNED, allowingResend } = require('../targets');
+const { OTHERS_WRITE, noWorseThanWaiting } = require('../time-targets');
 const { heard, minutesByDefault, portIn } = require('./steps');
 
 /** @typedef {import('../types').Fault} Fault */
@@ -82,6 +83,13 @@ async function cutLeaderOff({ leader, promoted, deployment }) {
 
 const leaderCutOff = unconfirmed('cut', 'the leading Sentinel cannot reach the nodes', cutLeaderOff, LOGINS);
 
+/** @type {import('../types').TimeTarget} */
+const waitsAtMostHoldLimit = {
+  text: `no write takes holdLimit (${DEFAULTS.holdLimit} ms) longer than with clients that wait for +switch-master`,
+  took: ({ longestStall }) => longestStall,
+  limit: ({ extras }) => Number(extras[OTHERS_WRITE]) + DEFAULTS.holdLimit
+};
+
 const withMinReplicas = unconfirmed(
   'min-replicas',
   'the leading Sentinel cannot reach the nodes, with min-replicas-to-write 1',
@@ -94,7 +102,7 @@ const withMinReplicas = unconfirmed(
     },
     // The promoted node has no replica and refuses writes, so they wait until the client abandons the promotion. Clients
     // that stay with the old master do not wait, but lose those writes if the promotion is confirmed after all.
-    targets: [stallAtMost(DEFAULTS.holdLimit), ...allowingResend(SAFE)]
+    targets: [waitsAtMostHoldLimit, ...allowingResend(SAFE)]
   }
 );
 

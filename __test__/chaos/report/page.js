@@ -1,12 +1,16 @@
 'use strict';
 
-// Writes the tables of docs/failover/README.md, and the README's table about failovers.
+// Writes the tables and the picture of docs/failover, and the README's table about failovers.
 
+const fs = require('node:fs');
 const os = require('node:os');
+const path = require('node:path');
+const { ROOT } = require('../../../scripts/lib');
 const { measuredVersion, writeSection } = require('../../../scripts/published-figures');
 const { faultById } = require('../faults');
 const { median } = require('../summary');
 const { REDIS_PY } = require('../workload');
+const { picture } = require('./picture');
 
 /** @typedef {import('../types').Row} Row */
 /** @typedef {import('../types').Outcome} Outcome */
@@ -105,7 +109,10 @@ function table(rows, all, { title = titleOf, withHighest = true } = {}) {
   const rule = ['---', '---', ...columns.map(() => '---:')];
   const text = [['fault', 'client', ...columns], rule, ...lines].map((cells) => `| ${cells.join(' | ')} |`);
   const names = zeros.map((name) => `"${name}"`).join(', ');
-  return [text.join('\n'), ...(names ? [`Not shown, because 0 in every run: ${names}.`] : [])];
+  return [
+    text.join('\n'),
+    ...(names ? [`The table leaves out the columns that were 0 in every run: ${names}.`] : [])
+  ];
 }
 
 /** @param {number} runs @param {string} [more] */
@@ -121,7 +128,7 @@ function describeRun({ server: { flavour, version, tls }, runs }) {
     `${flavour}-server ${version}, this package ${measuredVersion()}, ` +
     `ioredis ${versionOf('ioredis')} and ${versionOf('ioredis-6')}, node-redis ${versionOf('redis')}, redis-py ${REDIS_PY}. ` +
     `Unless a row says otherwise, the servers have the documented settings, ${tls ? 'with' : 'but without'} TLS. ` +
-    describeCells(runs, ', followed by the highest value if that differs')
+    describeCells(runs, ', and the highest value follows in parentheses if it differs')
   );
 }
 
@@ -132,7 +139,9 @@ function remarks({ failures, runs }, shown) {
     .map((row) => {
       const where = `${NAMES[row.client]}, ${titleOf(row)}`;
       const incomplete = row.error ? ` Only ${row.outcomes.length} of ${runs} runs gave a result.` : '';
-      const missed = failures.includes(row) ? row.missed.map((text) => ` Missed the target "${text}".`) : [];
+      const missed = failures.includes(row)
+        ? row.missed.map((text) => ` The client missed the target "${text}".`)
+        : [];
       return `Note on ${where}:${incomplete}${missed.join('')}`;
     });
 }
@@ -147,7 +156,9 @@ function writePages(results) {
   writeSection(page, 'chaos', [
     describeRun(results),
     ...table(faults, FAULT_COLUMNS),
-    ...(splitVotes > 0 ? [`Runs that were repeated after a split vote: ${splitVotes}.`] : []),
+    ...(splitVotes > 0
+      ? [`The Sentinels elected no leader in ${splitVotes} of the runs, which were therefore repeated.`]
+      : []),
     ...remarks(results, faults)
   ]);
   writeSection(page, 'fleet', [...table(fleet, FLEET_COLUMNS), ...remarks(results, fleet)]);
@@ -157,6 +168,7 @@ function writePages(results) {
     ...table(main, MAIN_COLUMNS, { title: ({ id }) => README_FAULTS[id], withHighest: false }),
     ...remarks(results, main)
   ]);
+  fs.writeFileSync(path.join(ROOT, 'docs/failover/failover.svg'), picture(rows));
 }
 
 module.exports = { writePages };

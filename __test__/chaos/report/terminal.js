@@ -17,10 +17,8 @@ function terminalTable(rows) {
   return [drawn[0], widths.map((width) => '-'.repeat(width)).join('  '), ...drawn.slice(1)].join('\n');
 }
 
-/** @param {Row} row @returns {string} what happened, in one sentence */
-function sentence(row) {
-  const { summary, fault, settings, client, against } = row;
-  if (!summary) return `${fault} | ${settings} | ${client}: ${verdict(row)}`;
+/** @param {import('../types').Summary | import('../types').Outcome} summary @param {string} against */
+function figures(summary, against) {
   const parts = [];
   if (summary.firstWrite !== undefined)
     parts.push(`first write ${relative(summary.firstWrite)} relative to ${against}`);
@@ -33,7 +31,25 @@ function sentence(row) {
     parts.push(`failed ${failures(summary.failed)}, ${summary.unsettled} unsettled`);
   }
   parts.push(extrasText(summary.extras));
-  return `${fault} | ${settings} | ${client}: ${parts.filter(Boolean).join('; ')}; target met: ${verdict(row)}`;
+  return parts.filter(Boolean).join('; ');
 }
 
-module.exports = { terminalTable, sentence };
+/** @param {Row} row @returns {string} what happened, in one sentence */
+function sentence(row) {
+  const { summary, fault, settings, client, against } = row;
+  const result = summary ? `${figures(summary, against)}; target met: ${verdict(row)}` : verdict(row);
+  return `${fault} | ${settings} | ${client}: ${result}`;
+}
+
+/** @param {import('../types').Timing} timing */
+const timingLine = ({ text, took, limit, isMet }) =>
+  `    ${isMet ? 'met' : 'missed'} (${took === null ? 'never' : duration(took)}, limit ${duration(limit)}): ${text}`;
+
+/** @param {Row} row @returns {string[]} the time targets in each run, and its figures if there are several runs */
+const runLines = ({ outcomes, timings, against }) =>
+  outcomes.flatMap((outcome, i) => [
+    ...(outcomes.length > 1 ? [`  run ${i + 1}: ${figures(outcome, against)}`] : []),
+    ...timings[i].map(timingLine)
+  ]);
+
+module.exports = { runLines, sentence, terminalTable };

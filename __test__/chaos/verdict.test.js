@@ -1,0 +1,51 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const { it } = require('node:test');
+const { faultById } = require('./faults');
+const { judgeRun } = require('./series');
+const { missedTargets, needsAnotherRun } = require('./verdict');
+
+const planned = faultById('planned');
+const GOOD = {
+  ...{ firstWrite: -900, afterPromotion: 20, longestStall: 190, promotionTook: 180, failed: {} },
+  ...{ lost: 0, unreported: 0, twice: 0, outOfOrder: 0, madeAgain: 0, unsettled: 0, stale: 0, staleFor: 0 },
+  ...{ counterError: 0, counterLost: 0 }
+};
+const SLOW = { ...GOOD, longestStall: 690 };
+const missed = (...outcomes) => missedTargets(planned.targets, outcomes).map(({ text }) => text);
+
+it('a time target allows for slow Sentinels, but not for a slow client', () => {
+  assert.deepEqual(missed(GOOD), []);
+  assert.deepEqual(missed({ ...SLOW, promotionTook: 680 }), []);
+  assert.match(missed(SLOW).join(), /^no write takes [^,]*$/);
+});
+
+it('a time target is missed if its time or its reference was not measured', () => {
+  assert.equal(missed({ ...GOOD, afterPromotion: null }).length, 1);
+  assert.equal(missed({ ...GOOD, promotionTook: undefined }).length, 1);
+});
+
+it('a row that misses only a time gets five runs, and the median decides', () => {
+  assert.equal(needsAnotherRun(planned.targets, [GOOD]), false);
+  assert.equal(needsAnotherRun(planned.targets, [SLOW, GOOD, GOOD, GOOD]), true);
+  assert.equal(needsAnotherRun(planned.targets, [SLOW, GOOD, GOOD, GOOD, SLOW]), false);
+  assert.equal(missed(SLOW, GOOD, GOOD, GOOD, SLOW).length, 0);
+  assert.equal(missed(SLOW, GOOD, SLOW, GOOD, SLOW).length, 1);
+});
+
+it('one lost, duplicated or reordered write fails its row at once', () => {
+  for (const count of ['lost', 'twice', 'outOfOrder']) {
+    const bad = { ...GOOD, [count]: 1 };
+    assert.equal(needsAnotherRun(planned.targets, [SLOW, bad]), false, count);
+    assert.equal(missed(GOOD, GOOD, GOOD, GOOD, bad).length, 1, count);
+  }
+});
+
+it('the soak test accepts a stale read only after a loss that the fault allows', () => {
+  const stale = { ...GOOD, stale: 3 };
+  assert.equal(judgeRun(planned, GOOD).ok, true);
+  assert.equal(judgeRun(planned, stale).ok, false);
+  assert.equal(judgeRun(faultById('zombie'), stale).ok, false);
+  assert.equal(judgeRun(faultById('zombie'), { ...stale, lost: 1 }).ok, true);
+});
