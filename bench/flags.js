@@ -1,6 +1,6 @@
 'use strict';
 
-const { readArguments, readPattern, refuse } = require('../scripts/lib');
+const { readArguments, readPattern, refuse } = require('../scripts/common/flags');
 const { VERSIONS, latestOf } = require('../scripts/other-node');
 const { CLIENTS } = require('./clients');
 const { HISTORY } = require('./history');

@@ -5,7 +5,9 @@
  */
 
 const { ensureBuilt } = require('../scripts/build');
-const { ensureDependencies, run: start, say } = require('../scripts/lib');
+const { ensureDependencies } = require('../scripts/common/npm-packages');
+const { say } = require('../scripts/common/output');
+const { run: start } = require('../scripts/common/run');
 const { nodeProgram } = require('../scripts/other-node');
 const { readFlags } = require('./flags');
 

@@ -1,7 +1,7 @@
 'use strict';
 
 const path = require('node:path');
-const { say } = require('../scripts/lib');
+const { say } = require('../scripts/common/output');
 const { Worker } = require('../scripts/worker');
 const { OWN } = require('./clients');
 const { SETUPS, startDeployment } = require('./deployments');

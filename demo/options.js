@@ -1,5 +1,5 @@
 'use strict';
-const { readArguments, refuse } = require('../scripts/lib');
+const { readArguments, refuse } = require('../scripts/common/flags');
 
 /** @typedef {'kill' | 'stop' | 'failover'} Fault */
 /** @typedef {'native' | 'rdh'} Client */

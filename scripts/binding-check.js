@@ -8,7 +8,10 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { buildLibrary } = require('./cargo');
 const { copyPackage } = require('./copy-package');
-const { ROOT, ensureDependencies, run, say } = require('./lib');
+const { ensureDependencies } = require('./common/npm-packages');
+const { say } = require('./common/output');
+const { ROOT } = require('./common/root');
+const { run } = require('./common/run');
 
 const TARGET = 'x86_64-unknown-linux-gnu';
 const TARGET_DIR = path.join(ROOT, 'target', 'asan');

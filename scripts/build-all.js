@@ -5,7 +5,8 @@
 const { carryOut } = require('./cross/carry-out');
 const { LINUX, describePlan, makePlan } = require('./cross/plan');
 const { platformNamed } = require('../lib/connection/native/platforms');
-const { fail, readArguments, refuse, say } = require('./lib');
+const { readArguments, refuse } = require('./common/flags');
+const { fail, say } = require('./common/output');
 
 const USAGE = `usage: npm run build:all -- [options]
   Builds the Linux addons and runs a smoke test on each that this machine can run.

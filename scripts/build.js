@@ -6,7 +6,9 @@ const path = require('node:path');
 const { binaryName } = require('../lib/connection/native/find-native');
 const { host } = require('../lib/connection/native/host');
 const { buildLibrary } = require('./cargo');
-const { fail, readArguments, ROOT, since } = require('./lib');
+const { readArguments } = require('./common/flags');
+const { fail, since } = require('./common/output');
+const { ROOT } = require('./common/root');
 const { checkRequirements } = require('./requirements');
 
 const USAGE = `usage: npm run build [-- options]

@@ -8,7 +8,7 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { engines } = require('../package.json');
-const { ROOT } = require('./lib');
+const { ROOT } = require('./common/root');
 
 /** @typedef {import('esbuild').Plugin} Plugin */
 

@@ -5,7 +5,7 @@ const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
 const readline = require('node:readline');
-const { ROOT } = require('./lib');
+const { ROOT } = require('./common/root');
 
 /** @typedef {{flags?: string[], env?: NodeJS.ProcessEnv}} How `flags`: of `cargo rustc` */
 

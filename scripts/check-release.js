@@ -3,7 +3,9 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { version } = require('../package.json');
-const { fail, readArguments, ROOT, say } = require('./lib');
+const { readArguments } = require('./common/flags');
+const { fail, say } = require('./common/output');
+const { ROOT } = require('./common/root');
 
 const USAGE = `usage: node scripts/check-release.js TAG [--notes]
   Checks the tag against the version and the changelog. --notes prints the release notes.`;

@@ -3,7 +3,7 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { binaryName } = require('../lib/connection/native/find-native');
-const { ROOT } = require('./lib');
+const { ROOT } = require('./common/root');
 
 /**
  * Copies parts of this checkout, with another binary: the one of the checkout stays what it is.

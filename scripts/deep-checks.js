@@ -1,7 +1,9 @@
 'use strict';
 
 const { BUILD_ENV, TARGET, checkBinding } = require('./binding-check');
-const { fail, readArguments, refuse, run, say, since } = require('./lib');
+const { readArguments, refuse } = require('./common/flags');
+const { fail, say, since } = require('./common/output');
+const { run } = require('./common/run');
 
 /** The seeded tests, which take minutes under valgrind. */
 const SKIP_LONG = [

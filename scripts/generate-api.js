@@ -6,11 +6,11 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { readDeclarations } = require('./declarations');
+const { ROOT } = require('./common/root');
 
 /** @typedef {import('./declarations').Declaration} Declaration */
 /** @typedef {import('./declarations').Member} Member */
 
-const ROOT = path.join(__dirname, '..');
 const FILE = path.join(ROOT, 'docs', 'api.md');
 
 /** The declaration files, each with the module name that an app imports. */

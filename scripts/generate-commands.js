@@ -4,11 +4,13 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { fail, readArguments, refuse } = require('./lib');
+const { readArguments, refuse } = require('./common/flags');
+const { fail } = require('./common/output');
+const { ROOT } = require('./common/root');
 const { startRedis } = require('./servers/redis-server');
 
 const USAGE = 'usage: node scripts/generate-commands.js /path/to/redis-server [/path/to/valkey-server ...]';
-const TARGET = path.join(__dirname, '..', 'lib', 'commands', 'command-table.js');
+const TARGET = path.join(ROOT, 'lib', 'commands', 'command-table.js');
 
 /**
  * What the servers from conda-forge do not list: commands of Sentinel, of vector sets, and of later releases. Where it is not

@@ -4,7 +4,7 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { ROOT } = require('./lib');
+const { ROOT } = require('./common/root');
 
 /** @typedef {{query: string, legend: string}} Query `legend` as its data source writes it */
 /** @typedef {{title: string, unit?: string, influxdb: Query[], prometheus: Query[]}} Panel */

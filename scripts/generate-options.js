@@ -7,7 +7,8 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { IGNORED, OWN, REJECTED, SUPPORTED } = require('../lib/options/table');
 const tls = require('../lib/options/tls-table');
-const { ROOT, mustMatch } = require('./lib');
+const { ROOT } = require('./common/root');
+const { mustMatch } = require('./generate/must-match');
 
 /** @typedef {import('../lib/options/table').Option} Option */
 

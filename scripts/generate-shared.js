@@ -5,7 +5,8 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { ROOT, mustMatch } = require('./lib');
+const { ROOT } = require('./common/root');
+const { mustMatch } = require('./generate/must-match');
 
 const FILE = 'lib/connection/native/shared.js';
 

@@ -7,9 +7,10 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { BUILTIN_COMMANDS } = require('../lib/commands/builtin');
 const { SENTENCES } = require('./command-sentences');
-const { mustMatch } = require('./lib');
+const { ROOT } = require('./common/root');
+const { mustMatch } = require('./generate/must-match');
 
-const FILE = path.join(__dirname, '..', 'index.d.ts');
+const FILE = path.join(ROOT, 'index.d.ts');
 const GENERATED = /( *\/\/ <generated>\n)[\s\S]*?( *\/\/ <\/generated>\n)/;
 
 /** Their methods reject whatever they are given. */

@@ -3,7 +3,7 @@
 // Other versions of Node.js, from the npm registry, to test with.
 
 const path = require('node:path');
-const { npm } = require('./lib');
+const { npm } = require('./common/npm-packages');
 const { cached } = require('./servers/cache');
 
 /** The latest release of each major version. */

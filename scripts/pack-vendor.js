@@ -15,7 +15,10 @@ const { addonPath } = require('./cross/compile');
 const { LINUX, describePlan, makePlan } = require('./cross/plan');
 const { vendoredManifest } = require('./manifest');
 const { packTogether } = require('./pack');
-const { ensureDependencies, fail, readArguments, refuse, ROOT, say } = require('./lib');
+const { readArguments, refuse } = require('./common/flags');
+const { ensureDependencies } = require('./common/npm-packages');
+const { fail, say } = require('./common/output');
+const { ROOT } = require('./common/root');
 
 /** The platform of jambonz's images. */
 const ALPINE = 'linux-x64-musl';

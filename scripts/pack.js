@@ -9,7 +9,10 @@ const { host } = require('../lib/connection/native/host');
 const { bundle } = require('./bundle');
 const { ensureBuilt } = require('./build');
 const { publishedManifest } = require('./manifest');
-const { ensureDependencies, fail, readArguments, ROOT, say } = require('./lib');
+const { readArguments } = require('./common/flags');
+const { ensureDependencies } = require('./common/npm-packages');
+const { fail, say } = require('./common/output');
+const { ROOT } = require('./common/root');
 
 const run = promisify(execFile);
 

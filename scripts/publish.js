@@ -4,7 +4,8 @@ const { spawnSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { fail, readArguments, refuse, say } = require('./lib');
+const { readArguments, refuse } = require('./common/flags');
+const { fail, say } = require('./common/output');
 const { name, version } = require('../package.json');
 const { PLATFORMS } = require('../lib/connection/native/platforms');
 

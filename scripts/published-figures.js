@@ -5,7 +5,7 @@
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { ROOT } = require('./lib');
+const { ROOT } = require('./common/root');
 
 /**
  * Replaces everything between `<!-- NAME:begin -->` and `<!-- NAME:end -->`.

@@ -2,14 +2,17 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { GLIBC_FLOOR } = require('./cross/compile');
 const { PLATFORMS } = require('../lib/connection/native/platforms');
 const { readDependencies } = require('./elf');
-const { fail, readArguments, refuse, say } = require('./lib');
+const { readArguments, refuse } = require('./common/flags');
+const { fail, say } = require('./common/output');
 const { version } = require('../package.json');
 
 const USAGE = `usage: node scripts/release-checks.js FILE.node|PACKAGE.tgz ...
   Runs the release checks: size, glibc version and shared libraries.`;
+
+/** The oldest glibc that zig supports on both architectures. Node.js 20 itself needs 2.28. */
+const GLIBC_FLOOR = '2.17';
 
 const BINARY_LIMIT = 4.5e6;
 /**
@@ -110,4 +113,4 @@ async function main() {
 
 if (require.main === module) main().catch(fail);
 
-module.exports = { check, report };
+module.exports = { GLIBC_FLOOR, check, report };

@@ -3,7 +3,7 @@
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { ROOT } = require('./lib');
+const { ROOT } = require('./common/root');
 
 /** Where a C compiler comes from, by system. */
 const C_COMPILER =

@@ -2,7 +2,9 @@
 
 // Installs a development tool if necessary and runs it: `node scripts/run-tool.js PACKAGE COMMAND [argument ...]`.
 
-const { ensureDependencies, fail, run, toolScript } = require('./lib');
+const { ensureDependencies, toolScript } = require('./common/npm-packages');
+const { fail } = require('./common/output');
+const { run } = require('./common/run');
 
 async function main() {
   const [packageName, binary, ...args] = process.argv.slice(2);

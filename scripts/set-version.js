@@ -3,7 +3,8 @@
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { readArguments, refuse, ROOT } = require('./lib');
+const { readArguments, refuse } = require('./common/flags');
+const { ROOT } = require('./common/root');
 
 const USAGE = `usage: node scripts/set-version.js VERSION
   Sets the version in all manifests and lock files, and dates the unreleased section of CHANGELOG.md.`;

@@ -5,7 +5,7 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { ROOT } = require('./lib');
+const { ROOT } = require('./common/root');
 const { downloadNamed } = require('./test-downloads');
 
 /**

@@ -7,7 +7,7 @@ const { once } = require('node:events');
 const os = require('node:os');
 const path = require('node:path');
 const { createInterface } = require('node:readline');
-const { ROOT } = require('./lib');
+const { ROOT } = require('./common/root');
 const { isSensitiveToDelays } = require('./test-files');
 const { total, withExitCode } = require('./test-results');
 

@@ -1,7 +1,10 @@
 'use strict';
 
 const { execFileSync } = require('node:child_process');
-const { ROOT, run, say, since, toolScript } = require('./lib');
+const { toolScript } = require('./common/npm-packages');
+const { say, since } = require('./common/output');
+const { ROOT } = require('./common/root');
+const { run } = require('./common/run');
 const { nodeProgram } = require('./other-node');
 const { condaLinter } = require('./servers/conda-forge');
 const { timeoutOf } = require('./test-files');

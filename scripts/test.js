@@ -2,7 +2,9 @@
 
 const { findRedis } = require('./servers/redis-binary');
 const { ensureBuilt } = require('./build');
-const { ensureDependencies, fail, readArguments, readPattern, refuse, say, since } = require('./lib');
+const { readArguments, readPattern, refuse } = require('./common/flags');
+const { ensureDependencies } = require('./common/npm-packages');
+const { fail, say, since } = require('./common/output');
 const { VERSIONS, latestOf } = require('./other-node');
 const { download } = require('./test-downloads');
 const { dependsOnNodeVersion, downloadsOf, partOf, quickFiles, testFilesIn } = require('./test-files');

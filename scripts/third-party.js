@@ -3,7 +3,9 @@
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { ROOT, readArguments, say } = require('./lib');
+const { readArguments } = require('./common/flags');
+const { say } = require('./common/output');
+const { ROOT } = require('./common/root');
 
 // Writes docs/THIRD_PARTY.md: what is compiled into the binary, and under which terms. `--check` only compares.
 

@@ -1,6 +1,6 @@
 'use strict';
 
-const { readArguments, readPattern, refuse } = require('../../scripts/lib');
+const { readArguments, readPattern, refuse } = require('../../scripts/common/flags');
 const { DECIDING_RUNS } = require('./verdict');
 
 /** @typedef {import('./types').ClientName} ClientName */

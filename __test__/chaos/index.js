@@ -1,7 +1,8 @@
 'use strict';
 
 const { ensureBuilt } = require('../../scripts/build');
-const { ensureDependencies, run } = require('../../scripts/lib');
+const { ensureDependencies } = require('../../scripts/common/npm-packages');
+const { run } = require('../../scripts/common/run');
 const { latestOf, nodeProgram } = require('../../scripts/other-node');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');

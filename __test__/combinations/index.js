@@ -1,7 +1,9 @@
 'use strict';
 
 const { ensureBuilt } = require('../../scripts/build');
-const { ensureDependencies, fail, readArguments, refuse, say } = require('../../scripts/lib');
+const { readArguments, refuse } = require('../../scripts/common/flags');
+const { ensureDependencies } = require('../../scripts/common/npm-packages');
+const { fail, say } = require('../../scripts/common/output');
 const { SEED_OPTIONS, readInteger, readSeeds } = require('../support/seeds');
 
 const USAGE = `usage: npm run combinations [-- options]

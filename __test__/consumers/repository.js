@@ -6,7 +6,7 @@ const http = require('node:http');
 const path = require('node:path');
 const { fileURLToPath, pathToFileURL } = require('node:url');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { ROOT } = require('../../scripts/lib');
+const { ROOT } = require('../../scripts/common/root');
 const { run } = require('./project');
 
 /** What no clone has. */

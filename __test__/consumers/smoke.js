@@ -11,7 +11,8 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { addTrial, createProject, run } = require('./project');
 const { startRegistry } = require('./registry');
-const { fail, readArguments, refuse } = require('../../scripts/lib');
+const { readArguments, refuse } = require('../../scripts/common/flags');
+const { fail } = require('../../scripts/common/output');
 const { judge } = require('../../scripts/smoke-test/result');
 
 const NAME = '@jambonz/redis-native';

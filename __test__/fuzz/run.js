@@ -3,7 +3,10 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const configuration = require('./configuration');
-const { readArguments, refuse, ROOT, run, say, since } = require('../../scripts/lib');
+const { readArguments, refuse } = require('../../scripts/common/flags');
+const { say, since } = require('../../scripts/common/output');
+const { ROOT } = require('../../scripts/common/root');
+const { run } = require('../../scripts/common/run');
 
 const FOLDER = '__test__/fuzz';
 

@@ -1,7 +1,7 @@
 'use strict';
 
 const { ensureBuilt } = require('../../scripts/build');
-const { readArguments, refuse } = require('../../scripts/lib');
+const { readArguments, refuse } = require('../../scripts/common/flags');
 const { findLeaks, findSlowLeak } = require('./run');
 const { STREAM_BOUND, streamAll } = require('./streams');
 

@@ -7,7 +7,7 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const createHelpers = require('../..');
 const { NO_DEADLINE_MS, deadlinesOf } = require('../../lib/options/deadlines');
-const { ROOT } = require('../../scripts/lib');
+const { ROOT } = require('../../scripts/common/root');
 
 const LAZY = { host: '127.0.0.1', lazyConnect: true };
 const CLIENTS = {

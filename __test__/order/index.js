@@ -2,7 +2,9 @@
 
 const path = require('node:path');
 const { ensureBuilt } = require('../../scripts/build');
-const { ensureDependencies, fail, readArguments, say } = require('../../scripts/lib');
+const { readArguments } = require('../../scripts/common/flags');
+const { ensureDependencies } = require('../../scripts/common/npm-packages');
+const { fail, say } = require('../../scripts/common/output');
 const { SEED_OPTIONS, checkCeiling, forEachSeed, readSeeds } = require('../support/seeds');
 const { describeStep } = require('./oracle');
 

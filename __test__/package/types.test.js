@@ -8,7 +8,7 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const createHelpers = require('../..');
 const { apiPage } = require('../../scripts/generate-api');
-const { toolScript } = require('../../scripts/lib');
+const { toolScript } = require('../../scripts/common/npm-packages');
 const { withCommands } = require('../../scripts/generate-types');
 const { LONG } = require('../support/long-tests');
 

@@ -6,7 +6,11 @@
 const path = require('node:path');
 const { buildLibrary } = require('../../scripts/cargo');
 const { copyPackage } = require('../../scripts/copy-package');
-const { ROOT, ensureDependencies, readArguments, run, say, since } = require('../../scripts/lib');
+const { readArguments } = require('../../scripts/common/flags');
+const { ensureDependencies } = require('../../scripts/common/npm-packages');
+const { say, since } = require('../../scripts/common/output');
+const { ROOT } = require('../../scripts/common/root');
+const { run } = require('../../scripts/common/run');
 
 /** A copy of the package with the binary that has the panic points. */
 const PACKAGE = path.join(ROOT, 'target', 'panics');

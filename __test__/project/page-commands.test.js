@@ -8,7 +8,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
 const { scripts } = require('../../package.json');
-const { ROOT } = require('../../scripts/lib');
+const { ROOT } = require('../../scripts/common/root');
 const { textOf } = require('../consumers/docs');
 
 const PAGES = execFileSync('git', ['ls-files', '*.md', ':!docs/THIRD_PARTY.md'], {

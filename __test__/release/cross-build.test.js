@@ -10,7 +10,7 @@ const { describe, it } = require('node:test');
 const { binaryName } = require('../../lib/connection/native/find-native');
 const { isDebianX64 } = require('../../scripts/cross/debian');
 const { readDependencies } = require('../../scripts/elf');
-const { ROOT } = require('../../scripts/lib');
+const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 
 const X64 = 'x86_64-unknown-linux-musl';

@@ -4,7 +4,8 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { ROOT, say } = require('../../scripts/lib');
+const { say } = require('../../scripts/common/output');
+const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { npmTool, run } = require('../consumers/project');
 

@@ -2,7 +2,7 @@
 
 const fs = require('node:fs');
 const { ensureBuilt } = require('../../scripts/build');
-const { readArguments, refuse } = require('../../scripts/lib');
+const { readArguments, refuse } = require('../../scripts/common/flags');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
 const { ALL, runSeries } = require('../chaos/series');
 

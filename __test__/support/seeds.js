@@ -2,7 +2,8 @@
 
 // What `npm run order`, `npm run combinations` and `npm run verdicts` share.
 
-const { fail, refuse } = require('../../scripts/lib');
+const { refuse } = require('../../scripts/common/flags');
+const { fail } = require('../../scripts/common/output');
 
 const TEXT = /** @type {const} */ ({ type: 'string' });
 /** For `readArguments`. */

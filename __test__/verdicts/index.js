@@ -1,7 +1,8 @@
 'use strict';
 
 const { ensureBuilt } = require('../../scripts/build');
-const { fail, readArguments, say } = require('../../scripts/lib');
+const { readArguments } = require('../../scripts/common/flags');
+const { fail, say } = require('../../scripts/common/output');
 const { SEED_OPTIONS, checkCeiling, forEachSeed, readSeeds } = require('../support/seeds');
 
 const USAGE = `usage: npm run verdicts [-- options]

@@ -1,6 +1,6 @@
 'use strict';
 
-const { say } = require('../../scripts/lib');
+const { say } = require('../../scripts/common/output');
 const { BASELINE, CLIENTS, LIMIT, OBSERVED, OWN, versionOf } = require('../clients');
 const { charts } = require('../report/charts');
 const { cells, decimal, rate, terminalTable, times } = require('../report/format');

@@ -2,7 +2,8 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { ROOT, say } = require('../../scripts/lib');
+const { say } = require('../../scripts/common/output');
+const { ROOT } = require('../../scripts/common/root');
 const { writeSection } = require('../../scripts/published-figures');
 const { addToHistory, compareWithHistory } = require('../history');
 const { describeLoad, describeMachine, describeVersions } = require('../machine');

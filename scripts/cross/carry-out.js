@@ -3,7 +3,8 @@
 // Compiles the addons of a plan, and runs the release checks and the smoke test on them.
 
 const { report } = require('../release-checks');
-const { ensureDependencies, say, since } = require('../lib');
+const { ensureDependencies } = require('../common/npm-packages');
+const { say, since } = require('../common/output');
 const { findRedis } = require('../servers/redis-binary');
 const { startServers } = require('../smoke-test/servers');
 const { addonPath, compile, place } = require('./compile');

@@ -3,12 +3,11 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { LIBRARY } = require('../cargo');
-const { ROOT, run } = require('../lib');
+const { ROOT } = require('../common/root');
+const { run } = require('../common/run');
+const { GLIBC_FLOOR } = require('../release-checks');
 
 /** @typedef {import('../../lib/connection/native/platforms').Platform} Platform */
-
-/** The oldest glibc that zig supports on both architectures. Node.js 20 itself needs 2.28. */
-const GLIBC_FLOOR = '2.17';
 
 /** A separate build folder, because another compiler would invalidate the output of `npm run build`. */
 const TARGET = path.join(ROOT, 'target', 'cross');
@@ -69,4 +68,4 @@ function place(platform) {
   return file;
 }
 
-module.exports = { GLIBC_FLOOR, addonPath, compile, place };
+module.exports = { addonPath, compile, place };

@@ -6,7 +6,7 @@ const { execFile } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { promisify } = require('node:util');
-const { ROOT } = require('../lib');
+const { ROOT } = require('../common/root');
 
 const run = promisify(execFile);
 const FOLDER = path.join(ROOT, 'target', 'debug-symbols');

@@ -4,7 +4,7 @@ const { execFile } = require('node:child_process');
 const fs = require('node:fs/promises');
 const path = require('node:path');
 const { promisify } = require('node:util');
-const { fail } = require('../lib');
+const { fail } = require('../common/output');
 const { SERVERS, condaServer } = require('./conda-forge');
 
 const run = promisify(execFile);

@@ -5,7 +5,7 @@
 const fs = require('node:fs');
 const os = require('node:os');
 const path = require('node:path');
-const { ROOT } = require('../../../scripts/lib');
+const { ROOT } = require('../../../scripts/common/root');
 const { measuredVersion, writeSection } = require('../../../scripts/published-figures');
 const { faultById } = require('../faults');
 const { median } = require('../summary');
