@@ -4,7 +4,7 @@
 
 const fs = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { serve } = require('../scripts/worker');
+const { serve } = require('../scripts/workload/client-process');
 
 const CLIENTS = 1000;
 const WAITING = 1000;

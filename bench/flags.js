@@ -1,7 +1,7 @@
 'use strict';
 
 const { readArguments, readPattern, refuse } = require('../scripts/common/flags');
-const { VERSIONS, latestOf } = require('../scripts/other-node');
+const { VERSIONS, latestOf } = require('../scripts/downloads/node-versions');
 const { CLIENTS } = require('./clients');
 const { HISTORY } = require('./history');
 

@@ -8,7 +8,7 @@ const { ensureBuilt } = require('../scripts/build');
 const { ensureDependencies } = require('../scripts/common/npm-packages');
 const { say } = require('../scripts/common/output');
 const { run: start } = require('../scripts/common/run');
-const { nodeProgram } = require('../scripts/other-node');
+const { nodeProgram } = require('../scripts/downloads/node-versions');
 const { readFlags } = require('./flags');
 
 async function main() {

@@ -2,7 +2,7 @@
 
 const os = require('node:os');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { measuredVersion } = require('../scripts/published-figures');
+const { measuredVersion } = require('../scripts/generate/published-figures');
 const { findRedis } = require('../scripts/servers/redis-binary');
 const { CLIENTS, versionOf } = require('./clients');
 const { reportHost } = require('./host');

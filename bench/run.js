@@ -2,7 +2,7 @@
 
 const path = require('node:path');
 const { say } = require('../scripts/common/output');
-const { Worker } = require('../scripts/worker');
+const { Worker } = require('../scripts/workload/client-process');
 const { OWN } = require('./clients');
 const { SETUPS, startDeployment } = require('./deployments');
 const { QUIET, busyPercentage } = require('./machine');

@@ -3,7 +3,7 @@
 // The process of a client with `waitReplicas`. sections/wait-replicas.js controls it.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { serve } = require('../scripts/worker');
+const { serve } = require('../scripts/workload/client-process');
 const { openLoop } = require('../scripts/workload/open-loop');
 const { openLibrary } = require('./clients/connect');
 const { quantile } = require('./stats');

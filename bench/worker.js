@@ -2,7 +2,7 @@
 
 // The process of one client or helper library. It connects once, and runs the measurements that the parent requests.
 
-const { serve } = require('../scripts/worker');
+const { serve } = require('../scripts/workload/client-process');
 const { connect } = require('./clients');
 const { openLibrary } = require('./clients/connect');
 const { helperOperation } = require('./helpers/concurrent');

@@ -8,7 +8,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { sharedNow } = require('../scripts/workload/clock');
 const { Ledger } = require('../scripts/workload/ledger');
 const { openLoop } = require('../scripts/workload/open-loop');
-const { serve, tell } = require('../scripts/worker');
+const { serve, tell } = require('../scripts/workload/client-process');
 const { APPS } = require('./calls');
 
 /** The required package is the only difference between the two clients. @type {Record<string, string>} */

@@ -23,7 +23,7 @@ const INTERRUPTED = 130;
  */
 async function prepare({ client, compare }, out) {
   if (compare || client === 'rdh') await ensureDependencies(['@jambonz/realtimedb-helpers']);
-  const script = path.join(__dirname, '..', 'scripts', 'build.js');
+  const script = path.join(__dirname, '..', 'scripts', 'build', 'index.js');
   const child = spawn(process.execPath, [script, '--quick'], { stdio: ['ignore', out.fd, out.fd] });
   process.once('exit', () => child.kill());
   const [code] = await once(child, 'close');

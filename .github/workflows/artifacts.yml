@@ -74,9 +74,9 @@ jobs:
           pattern: binary-*
           merge-multiple: true
           path: binaries
-      - run: node scripts/pack.js --all --binaries binaries packages
-      - run: node scripts/pack-vendor.js --binaries binaries vendor
-      - run: node scripts/release-checks.js packages/*.tgz vendor/*.tgz
+      - run: node scripts/pack/index.js --all --binaries binaries packages
+      - run: node scripts/cross/pack-vendor.js --binaries binaries vendor
+      - run: node scripts/release/check-artifacts.js packages/*.tgz vendor/*.tgz
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: packages

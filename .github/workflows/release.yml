@@ -99,7 +99,7 @@ jobs:
         with:
           name: packages
           path: packages
-      - run: node scripts/publish.js packages
+      - run: node scripts/release/publish.js packages
 
   published:
     name: the published version works on ${{ matrix.runner }}

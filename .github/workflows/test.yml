@@ -53,7 +53,7 @@ jobs:
       - if: inputs.part != ''
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
-          # scripts/build.js keeps the addon only if a hash of its sources matches.
+          # scripts/build/index.js keeps the addon only if a hash of its sources matches.
           path: |
             /usr/local/cargo/registry
             ~/.cache/jambonz-redis-native

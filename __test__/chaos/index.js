@@ -3,7 +3,7 @@
 const { ensureBuilt } = require('../../scripts/build');
 const { ensureDependencies } = require('../../scripts/common/npm-packages');
 const { run } = require('../../scripts/common/run');
-const { latestOf, nodeProgram } = require('../../scripts/other-node');
+const { latestOf, nodeProgram } = require('../../scripts/downloads/node-versions');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');

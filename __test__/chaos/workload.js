@@ -4,7 +4,7 @@ const { execFile } = require('node:child_process');
 const path = require('node:path');
 const { promisify } = require('node:util');
 const { cached } = require('../../scripts/servers/cache');
-const { Worker } = require('../../scripts/worker');
+const { Worker } = require('../../scripts/workload/client-process');
 const { toShared, until } = require('../../scripts/workload/clock');
 
 /** The version that is tried. */

@@ -2,7 +2,7 @@
 
 // Installs the package with npm where this runs, and uses it against a Redis: the release workflow does so in
 // each system that is supported.
-//   node __test__/consumers/smoke.js --packages FOLDER --redis HOST:PORT    the tarballs of scripts/pack.js
+//   node __test__/consumers/smoke.js --packages FOLDER --redis HOST:PORT    the tarballs of scripts/pack/index.js
 //   node __test__/consumers/smoke.js --vendor FOLDER --redis HOST:PORT      the file for the folder vendor/ of an app
 //   node __test__/consumers/smoke.js --published VERSION --redis HOST:PORT  what the registry has
 

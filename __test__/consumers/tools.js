@@ -3,7 +3,7 @@
 // The package managers that apps use, in their newest versions, as commands.
 
 const path = require('node:path');
-const { latestOf, nodeProgram } = require('../../scripts/other-node');
+const { latestOf, nodeProgram } = require('../../scripts/downloads/node-versions');
 const { npmTool } = require('./project');
 
 /** What jambonz' apps run on. */

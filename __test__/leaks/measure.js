@@ -4,7 +4,7 @@
 
 const { Redis } = require('../..');
 const { askOnce, connectResp } = require('../../scripts/servers/resp-client');
-const { serve } = require('../../scripts/worker');
+const { serve } = require('../../scripts/workload/client-process');
 const { FAMILIES, SLOW_FAMILIES } = require('./families');
 
 const COLLECTIONS = 3;

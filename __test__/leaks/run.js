@@ -3,7 +3,7 @@
 const path = require('node:path');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
-const { Worker } = require('../../scripts/worker');
+const { Worker } = require('../../scripts/workload/client-process');
 const { FAMILIES } = require('./families');
 
 /** @typedef {{family: string, heap: number, external: number, rss: number, commands: number, leaks: boolean}} Finding */

@@ -4,7 +4,7 @@
 
 const fs = require('node:fs');
 const { Redis } = require('../..');
-const { serve, tell } = require('../../scripts/worker');
+const { serve, tell } = require('../../scripts/workload/client-process');
 
 /** @typedef {{kind: string, port: number, megabytes: number}} Order */
 /** @typedef {{client: any, goal: number, take: (bytes: number) => void, whole: Promise<void>}} StreamState */

@@ -4,7 +4,7 @@ const path = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { connectResp } = require('../../scripts/servers/resp-client');
-const { Worker } = require('../../scripts/worker');
+const { Worker } = require('../../scripts/workload/client-process');
 
 /** @typedef {{kind: string, bytes: number, pauses: {count: number, seconds: number}, before: number, peak: number}} Streamed */
 

@@ -8,7 +8,7 @@ const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
 const { promisify } = require('node:util');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { dashboard, fileOf } = require('../../scripts/generate-dashboards');
+const { dashboard, fileOf } = require('../../scripts/generate/dashboards');
 const { ask, findPrograms, monitoredFailover } = require('../support/monitored-failover');
 
 const PAGE = path.join(__dirname, '../../docs/monitoring/README.md');

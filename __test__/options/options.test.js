@@ -7,7 +7,7 @@ const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { IGNORED, OWN, REJECTED, SUPPORTED } = require('../../lib/options/table');
-const { GENERATED } = require('../../scripts/generate-options');
+const { GENERATED } = require('../../scripts/generate/options');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 
@@ -61,7 +61,7 @@ describe('the table of options', () => {
   });
 
   for (const [file, make] of Object.entries(GENERATED)) {
-    it(`matches ${file} (run scripts/generate-options.js after a change)`, () => {
+    it(`matches ${file} (run scripts/generate/options.js after a change)`, () => {
       assert.equal(fs.readFileSync(path.join(ROOT, file), 'utf8'), make());
     });
   }

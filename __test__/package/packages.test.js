@@ -8,11 +8,11 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const { PLATFORMS } = require('../../lib/connection/native/platforms');
 const { binaryName } = require('../../lib/connection/native/find-native');
-const { check } = require('../../scripts/release-checks');
+const { check } = require('../../scripts/release/check-artifacts');
 const { host } = require('../../lib/connection/native/host');
-const { platformManifest, publishedManifest } = require('../../scripts/manifest');
+const { platformManifest, publishedManifest } = require('../../scripts/pack/manifest');
 const { packPlatform, packRoot, packWithBinary, unpack } = require('../../scripts/pack');
-const { packVendor } = require('../../scripts/pack-vendor');
+const { packVendor } = require('../../scripts/cross/pack-vendor');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 
 const ROOT = path.join(__dirname, '../..');

@@ -7,9 +7,9 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const createHelpers = require('../..');
-const { apiPage } = require('../../scripts/generate-api');
+const { apiPage } = require('../../scripts/generate/api');
 const { toolScript } = require('../../scripts/common/npm-packages');
-const { withCommands } = require('../../scripts/generate-types');
+const { withCommands } = require('../../scripts/generate/command-types');
 const { LONG } = require('../support/long-tests');
 
 const { Redis } = createHelpers;
@@ -72,11 +72,11 @@ describe('the types', () => {
     );
   }
 
-  it('declare all commands: run scripts/generate-types.js after a change', () => {
+  it('declare all commands: run scripts/generate/command-types.js after a change', () => {
     assert.equal(TYPES, withCommands(TYPES));
   });
 
-  it('match docs/api.md: run scripts/generate-api.js after a change', () => {
+  it('match docs/api.md: run scripts/generate/api.js after a change', () => {
     assert.equal(fs.readFileSync(path.join(ROOT, 'docs/api.md'), 'utf8'), apiPage());
   });
 

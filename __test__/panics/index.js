@@ -1,11 +1,11 @@
 'use strict';
 
 // `npm run panics` builds an addon that panics at chosen points, and tests the effect on an application. It
-// is a separate build, because a release must not contain these points (`scripts/release-checks.js`).
+// is a separate build, because a release must not contain these points (`scripts/release/check-artifacts.js`).
 
 const path = require('node:path');
-const { buildLibrary } = require('../../scripts/cargo');
-const { copyPackage } = require('../../scripts/copy-package');
+const { buildLibrary } = require('../../scripts/build/cargo');
+const { copyPackage } = require('../../scripts/build/copy-package');
 const { readArguments } = require('../../scripts/common/flags');
 const { ensureDependencies } = require('../../scripts/common/npm-packages');
 const { say, since } = require('../../scripts/common/output');

@@ -8,7 +8,7 @@ const path = require('node:path');
 const { it } = require('node:test');
 const { Redis } = require('../..');
 const { binaryName } = require('../../lib/connection/native/find-native');
-const { check } = require('../../scripts/release-checks');
+const { check } = require('../../scripts/release/check-artifacts');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
 it('the normal binary has no panic injection points', async () => {

@@ -8,12 +8,12 @@ const path = require('node:path');
 const { it } = require('node:test');
 const { FAILURES } = require('../../lib/connection/native/shared');
 const { commandError } = require('../../lib/connection/replies/failures');
-const { FILE, shared } = require('../../scripts/generate-shared');
+const { FILE, shared } = require('../../scripts/generate/shared-constants');
 
 const ROOT = path.join(__dirname, '../..');
 const read = (file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
 
-it('the shared constants are up to date: run scripts/generate-shared.js after a change', () =>
+it('the shared constants are up to date: run scripts/generate/shared-constants.js after a change', () =>
   assert.equal(read(FILE), shared()));
 
 it('every failure of the Rust core maps to an error code', () => {

@@ -16,7 +16,7 @@ function documentedOrder(top) {
   return Array.from(firstCells.matchAll(new RegExp(`\`${top}/([\\w-]+)/\``, 'g')), ([, folder]) => folder);
 }
 
-for (const top of ['cli']) {
+for (const top of ['cli', 'scripts']) {
   it(`the folders of ${top}/ import only from those that ARCHITECTURE.md lists after them`, () => {
     const order = documentedOrder(top);
     const entries = fs.readdirSync(path.join(ROOT, top), { withFileTypes: true });

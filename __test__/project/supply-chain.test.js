@@ -51,6 +51,9 @@ describe('the supply chain', () => {
   });
 
   it('lists every crate of the addon in THIRD_PARTY.md', () => {
-    execFileSync(process.execPath, ['scripts/third-party.js', '--check'], { cwd: ROOT, stdio: 'pipe' });
+    execFileSync(process.execPath, ['scripts/generate/third-party.js', '--check'], {
+      cwd: ROOT,
+      stdio: 'pipe'
+    });
   });
 });

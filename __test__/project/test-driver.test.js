@@ -10,8 +10,8 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const testFiles = require('../../scripts/test-files');
-const { longestFirst } = require('../../scripts/test-schedule');
+const testFiles = require('../../scripts/test-runner/files');
+const { longestFirst } = require('../../scripts/test-runner/schedule');
 
 const { downloadsOf, partOf, testFilesIn } = testFiles;
 
@@ -34,7 +34,7 @@ function runDriver(code, { flags = [], CI = '' } = {}) {
   }
   // With NODE_TEST_CONTEXT, node --test would report to the run that this test is part of.
   const { NODE_TEST_CONTEXT, ...env } = process.env;
-  const args = [path.join(ROOT, 'scripts/test.js'), folder, ...flags];
+  const args = [path.join(ROOT, 'scripts/test-runner/index.js'), folder, ...flags];
   return spawnSync(process.execPath, args, { env: { ...env, CI }, encoding: 'utf8' });
 }
 

@@ -8,8 +8,8 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { binaryName } = require('../../lib/connection/native/find-native');
-const { isDebianX64 } = require('../../scripts/cross/debian');
-const { readDependencies } = require('../../scripts/elf');
+const { isDebianX64 } = require('../../scripts/downloads/debian');
+const { readDependencies } = require('../../scripts/release/elf');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 
@@ -34,7 +34,7 @@ function packVendor(args, { targets = [], isMac = false } = {}) {
     XDG_CACHE_HOME: home
   };
   const preload = isMac ? ['--require', write('as-mac.js', AS_MAC)] : [];
-  const script = path.join(ROOT, 'scripts/pack-vendor.js');
+  const script = path.join(ROOT, 'scripts/cross/pack-vendor.js');
   return spawnSync(process.execPath, [...preload, script, ...args, home], { env, encoding: 'utf8' });
 }
 

@@ -23,7 +23,7 @@ it('publishing resumes after an interruption, and asks for the second factor', {
   const registry = await startRegistry(platforms, { otp: '123456' });
   t.after(registry.stop);
   const env = onlyRegistry(`${registry.url}/`, 'token');
-  const publish = [process.execPath, path.join(ROOT, 'scripts/publish.js'), '.'];
+  const publish = [process.execPath, path.join(ROOT, 'scripts/release/publish.js'), '.'];
   const dry = await run(cwd, [...publish, '--dry-run'], env);
   assert.equal(dry.match(/is published already/g).length, platforms.length);
   const dialogue = { cwd, env, type: '123456\r', after: /Enter OTP/ };

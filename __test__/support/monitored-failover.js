@@ -10,7 +10,7 @@ const path = require('node:path');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePorts } = require('../../scripts/servers/free-ports');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
-const { monitoringPrograms } = require('../../scripts/test-downloads');
+const { monitoringPrograms } = require('../../scripts/test-runner/downloads');
 const { pollUntil } = require('./poll-until');
 const { startStatsd } = require('./statsd-server');
 

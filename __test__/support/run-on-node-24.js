@@ -2,7 +2,7 @@
 
 const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
-const { latestOf, nodeProgram } = require('../../scripts/other-node');
+const { latestOf, nodeProgram } = require('../../scripts/downloads/node-versions');
 
 /**
  * Runs one test on Node.js 24, which jambonz uses. A test calls this if the running Node.js lacks a feature.

@@ -1,7 +1,7 @@
 'use strict';
 
 const { execFileSync } = require('node:child_process');
-const { kubernetesValidate } = require('../../scripts/test-downloads');
+const { kubernetesValidate } = require('../../scripts/test-runner/downloads');
 
 const KUBERNETES = '1.34';
 

@@ -7,7 +7,7 @@ const { readClocks } = require('../measure/clocks');
 const { quantile } = require('../stats');
 const { NO_HELPERS, prepareCalls } = require('./call');
 const { openSocketHelpers } = require('./socket');
-const { serve } = require('../../scripts/worker');
+const { serve } = require('../../scripts/workload/client-process');
 const { openLibrary } = require('../clients/connect');
 
 const WARM_UP_CALLS = 3000;

@@ -1,6 +1,6 @@
 'use strict';
 
-// The definition of every client option. After a change, run `node scripts/generate-options.js`, which writes
+// The definition of every client option. After a change, run `node scripts/generate/options.js`, which writes
 // docs/options.md and `RedisOptions` in index.d.ts.
 
 /**

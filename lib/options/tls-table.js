@@ -1,7 +1,7 @@
 'use strict';
 
 // The options in `tls` and `sentinelTLS`: all options of Node's `tls.connect`, and `files`. After a change, run
-// `node scripts/generate-options.js`, which writes docs/options.md.
+// `node scripts/generate/options.js`, which writes docs/options.md.
 
 /** The supported options, each with its description in Markdown. */
 const SUPPORTED = {

@@ -2,10 +2,10 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { LIBRARY } = require('../cargo');
+const { LIBRARY } = require('../build/cargo');
 const { ROOT } = require('../common/root');
 const { run } = require('../common/run');
-const { GLIBC_FLOOR } = require('../release-checks');
+const { GLIBC_FLOOR } = require('../release/check-artifacts');
 
 /** @typedef {import('../../lib/connection/native/platforms').Platform} Platform */
 

@@ -9,8 +9,8 @@ const { promisify } = require('node:util');
 const { host } = require('../../lib/connection/native/host');
 const { cached } = require('../servers/cache');
 const { npmPack, unpack } = require('../pack');
-const { isDebianX64, unpacked } = require('./debian');
-const { pip } = require('./pip');
+const { isDebianX64, unpacked } = require('../downloads/debian');
+const { pip } = require('../downloads/pip');
 
 /** @typedef {import('../../lib/connection/native/platforms').Platform} Platform */
 

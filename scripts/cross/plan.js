@@ -3,7 +3,7 @@
 // Decides what a cross build compiles, downloads and tests on this machine, before it does any of that.
 
 const { PLATFORMS } = require('../../lib/connection/native/platforms');
-const { checkRequirements } = require('../requirements');
+const { checkRequirements } = require('../build/requirements');
 const { runtimeFor } = require('./node');
 const { chooseRust, toolchainDownloads } = require('./toolchain');
 

@@ -2,7 +2,7 @@
 
 bitflags::bitflags! {
     /// Properties of a request that decide how it is sent and retried. JavaScript sets bits 0 to 31, which
-    /// `scripts/generate-shared.js` copies to it. Only the Rust core sets the higher ones.
+    /// `scripts/generate/shared-constants.js` copies to it. Only the Rust core sets the higher ones.
     #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
     pub struct Flags: u64 {
         /// The request can be retried without changing the result.

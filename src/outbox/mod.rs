@@ -11,7 +11,7 @@ use crate::sync::{AtomicUsize, Lock, Mutex, MutexGuard, Ordering};
 use std::pin::pin;
 use tokio::sync::Notify;
 
-/// The codes of [`crate::resp::token::FAILURE`] tokens. `scripts/generate-shared.js` copies them to JavaScript.
+/// The codes of [`crate::resp::token::FAILURE`] tokens. `scripts/generate/shared-constants.js` copies them to JavaScript.
 pub mod failure {
     /// The client was closed; the command was not executed.
     pub const CLOSED: u32 = 0;

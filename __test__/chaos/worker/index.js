@@ -2,7 +2,7 @@
 
 // The process of one client under test. It connects, runs the load, and serves the requests of `../workload.js`.
 
-const { serve, tell } = require('../../../scripts/worker');
+const { serve, tell } = require('../../../scripts/workload/client-process');
 const { sharedNow } = require('../../../scripts/workload/clock');
 const { CLIENTS } = require('./clients');
 const { codeOf } = require('../../../scripts/workload/ledger');

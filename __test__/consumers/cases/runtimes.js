@@ -2,7 +2,7 @@
 
 const assert = require('node:assert/strict');
 const { addTrial, createProject, npmTool, run, write } = require('../project');
-const { VERSIONS, nodeProgram } = require('../../../scripts/other-node');
+const { VERSIONS, nodeProgram } = require('../../../scripts/downloads/node-versions');
 const { judge } = require('../../../scripts/smoke-test/result');
 
 /** @typedef {import('../index').Context} Context */

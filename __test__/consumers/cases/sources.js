@@ -131,7 +131,7 @@ async function sharedBuildFolder({ root }) {
   const binary = (/** @type {string} */ checkout) =>
     fs.readFileSync(path.join(checkout, `redis-native.${host().abi}.node`));
   for (const checkout of [...checkouts, checkouts[0]])
-    await run(checkout, [NODE, 'scripts/build.js', '--force'], compiling(root));
+    await run(checkout, [NODE, 'scripts/build/index.js', '--force'], compiling(root));
   const marked = checkouts.map((checkout) => binary(checkout).includes(changed));
   assert.deepEqual(marked, [false, true]);
 }

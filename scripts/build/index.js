@@ -1,0 +1,134 @@
+'use strict';
+
+const { createHash } = require('node:crypto');
+const fs = require('node:fs');
+const path = require('node:path');
+const { binaryName } = require('../../lib/connection/native/find-native');
+const { host } = require('../../lib/connection/native/host');
+const { buildLibrary } = require('./cargo');
+const { readArguments } = require('../common/flags');
+const { fail, since } = require('../common/output');
+const { ROOT } = require('../common/root');
+const { checkRequirements } = require('./requirements');
+
+const USAGE = `usage: npm run build [-- options]
+  --debug  build without optimization, in target/debug
+  --quick  build with little optimization, unless the addon is up to date
+  --force  build even if the addon is up to date`;
+
+/** @typedef {'release' | 'debug' | 'quick'} Profile */
+
+/** The cargo flags of each profile. @type {Record<Profile, string[]>} */
+const FLAGS = {
+  release: ['--release'],
+  debug: [],
+  quick: [
+    ...['--profile', 'quick'],
+    ...['inherits="release"', 'opt-level=1', 'lto="off"', 'codegen-units=16'].flatMap((setting) => [
+      '--config',
+      `profile.quick.${setting}`
+    ])
+  ]
+};
+
+const STAMP = path.join(ROOT, 'target', '.native-stamp');
+
+/** Writes to stderr, because `npm pack --json` needs stdout. @param {string} line */
+const say = (line) => process.stderr.write(`${line}\n`);
+
+/** The files and folders that the addon is built from. */
+const SOURCES = ['Cargo.toml', 'Cargo.lock', 'build.rs', 'rust-toolchain.toml', '.cargo/config.toml', 'src'];
+
+/** @returns {string[]} the existing source files, relative to the root, in a fixed order */
+function sourceFiles() {
+  const isFile = (/** @type {string} */ file) => fs.statSync(path.join(ROOT, file)).isFile();
+  return SOURCES.filter((source) => fs.existsSync(path.join(ROOT, source)))
+    .flatMap((source) => {
+      if (isFile(source)) return [source];
+      const below = fs.readdirSync(path.join(ROOT, source), { recursive: true, encoding: 'utf8' });
+      return below.map((name) => path.join(source, name)).filter(isFile);
+    })
+    .sort();
+}
+
+/**
+ * @param {string} profile
+ * @returns {string} changes with every source file; a stamp of modification times would not survive a checkout
+ */
+function currentStamp(profile) {
+  // Cargo.lock may be written by the very build that is stamped: this is called again after it.
+  const hash = createHash('sha256');
+  for (const file of sourceFiles()) {
+    const bytes = fs.readFileSync(path.join(ROOT, file));
+    hash.update(`${file}\0${bytes.length}\0`).update(bytes);
+  }
+  return `${profile} ${process.platform}-${process.arch} ${hash.digest('hex')}\n`;
+}
+
+/** @returns {string | undefined} the profile of the last build, unless the addon came from elsewhere */
+const builtProfile = () => (fs.existsSync(STAMP) ? fs.readFileSync(STAMP, 'utf8').split(' ')[0] : undefined);
+
+/** @param {Profile} profile `quick`: any other will do, too */
+function isFresh(profile) {
+  if (!fs.existsSync(path.join(ROOT, binaryName())) || !fs.existsSync(STAMP)) return false;
+  const stamp = fs.readFileSync(STAMP, 'utf8');
+  return stamp === currentStamp(profile === 'quick' ? stamp.split(' ')[0] : profile);
+}
+
+/**
+ * Puts a library beside index.js under the name that the loader looks for.
+ * @param {string} library
+ */
+function installBinary(library) {
+  // Renamed into place: overwriting a library that a running process has mapped crashes that process.
+  const target = path.join(ROOT, binaryName());
+  fs.copyFileSync(library, `${target}.new`);
+  fs.renameSync(`${target}.new`, target);
+}
+
+/** Rust links statically on musl unless told otherwise, and Node.js could not load that. @returns {string[]} */
+function platformFlags() {
+  const { libc } = host();
+  if (libc !== 'musl') return [];
+  return ['--config', `target.'cfg(target_env = "musl")'.rustflags = ["-C", "target-feature=-crt-static"]`];
+}
+
+/** @param {Profile} profile */
+async function build(profile) {
+  checkRequirements();
+  say(`building the native addon (${profile}); the first time takes a minute or more`);
+  const start = performance.now();
+  // Removed first, so that a failed build does not leave a valid stamp for the old addon.
+  fs.rmSync(STAMP, { force: true });
+  installBinary(await buildLibrary({ flags: [...FLAGS[profile], ...platformFlags()] }));
+  fs.mkdirSync(path.dirname(STAMP), { recursive: true });
+  fs.writeFileSync(STAMP, currentStamp(profile));
+  say(`built in ${since(start)}`);
+}
+
+/**
+ * Builds the addon unless it is up to date.
+ * @param {{debug?: boolean, quick?: boolean, force?: boolean}} [options]
+ * @returns {Promise<void>}
+ */
+async function ensureBuilt({ debug = false, quick = false, force = false } = {}) {
+  const profile = debug ? 'debug' : quick ? 'quick' : 'release';
+  if (!force && isFresh(profile)) {
+    say(`the native addon (${profile}) is up to date`);
+    return;
+  }
+  await build(profile);
+}
+
+/** @param {string[]} args */
+function runAsProgram(args) {
+  const { values } = readArguments(USAGE, {
+    args,
+    options: { debug: { type: 'boolean' }, quick: { type: 'boolean' }, force: { type: 'boolean' } }
+  });
+  ensureBuilt(values).catch(fail);
+}
+
+if (require.main === module) runAsProgram(process.argv.slice(2));
+
+module.exports = { builtProfile, ensureBuilt, runAsProgram };

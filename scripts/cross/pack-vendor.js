@@ -1,0 +1,163 @@
+'use strict';
+
+// Builds one tarball with the addons of one or more platforms, for an app's `vendor` folder.
+
+const { execFileSync } = require('node:child_process');
+const { createHash } = require('node:crypto');
+const fs = require('node:fs');
+const path = require('node:path');
+const { PLATFORMS, platformNamed } = require('../../lib/connection/native/platforms');
+const { binaryName } = require('../../lib/connection/native/find-native');
+const { host } = require('../../lib/connection/native/host');
+const { builtProfile, ensureBuilt } = require('../build');
+const { carryOut } = require('./build-and-check');
+const { addonPath } = require('./compile');
+const { LINUX, describePlan, makePlan } = require('./plan');
+const { vendoredManifest } = require('../pack/manifest');
+const { packTogether } = require('../pack');
+const { readArguments, refuse } = require('../common/flags');
+const { ensureDependencies } = require('../common/npm-packages');
+const { fail, say } = require('../common/output');
+const { ROOT } = require('../common/root');
+
+/** The platform of jambonz's images. */
+const ALPINE = 'linux-x64-musl';
+
+const USAGE = `usage: npm run pack:vendor [-- options] [DESTINATION]
+  Builds a tarball with the addon for this platform, and prints how to install it in an app.
+  --alpine           also build for jambonz's Alpine images (${ALPINE})
+  --platform NAME    also build for this platform; may be repeated:
+                     ${PLATFORMS.map(({ abi }) => abi).join(', ')}
+  --linux            also build for all Linux platforms
+  --binaries FOLDER  build nothing, and pack the addons in FOLDER`;
+
+/** @typedef {import('../../lib/connection/native/platforms').Platform} Platform */
+/** @typedef {Record<string, string>} Binaries files by platform */
+
+/** @returns {string} the commit, or nothing where there is no repository */
+function commit() {
+  try {
+    const args = ['rev-parse', '--short=7', 'HEAD'];
+    const options = {
+      cwd: ROOT,
+      encoding: /** @type {const} */ ('utf8'),
+      stdio: /** @type {const} */ ('pipe')
+    };
+    return `${execFileSync('git', args, options).trim()}-`;
+  } catch {
+    return '';
+  }
+}
+
+/**
+ * The end of the file name: the commit and a hash of the content. npm does not reinstall a tarball whose name it
+ * already knows, so each build needs its own name.
+ * @param {string} tarball
+ */
+const identity = (tarball) =>
+  `${commit()}${createHash('sha256').update(fs.readFileSync(tarball)).digest('hex').slice(0, 7)}`;
+
+/**
+ * @param {Binaries} binaries
+ * @param {string} destination
+ * @returns {Promise<string>} the path of the tarball
+ */
+const packVendor = (binaries, destination) => packTogether(binaries, destination, vendoredManifest, identity);
+
+/** @param {string} folder @returns {Binaries} */
+function binariesIn(folder) {
+  const files = PLATFORMS.map(({ abi }) => [abi, path.join(folder, `redis-native.${abi}.node`)]);
+  return Object.fromEntries(files.filter(([, file]) => fs.existsSync(file)));
+}
+
+/** @param {{quick?: boolean}} [how] @returns {Promise<Binaries>} */
+async function builtHere(how) {
+  await ensureBuilt(how);
+  return { [host().abi]: path.join(ROOT, binaryName()) };
+}
+
+/**
+ * Builds the addons of these platforms, and adds this machine's own, so that the app also runs where it is developed.
+ * The addon of the demo is sufficient for that; a release build of it would almost double the time.
+ * @param {Platform[]} platforms
+ * @returns {Promise<{binaries: Binaries, warning?: string}>}
+ */
+async function builtFor(platforms) {
+  const plan = await makePlan(platforms);
+  const { abi } = host();
+  const addsOwn = !platforms.some((platform) => platform.abi === abi);
+  const quick = addsOwn && builtProfile() === 'quick';
+  const warning = quick
+    ? `The addon for ${abi} is a quick build for development. To optimize it too, run npm run build first.`
+    : undefined;
+  say(describePlan(plan, addsOwn ? [`${abi} for this machine, unless it is up to date`] : []));
+  if (warning) say(warning);
+  await carryOut(plan);
+  const others = Object.fromEntries(platforms.map((platform) => [platform.abi, addonPath(platform)]));
+  return { binaries: { ...others, ...(addsOwn && (await builtHere({ quick }))) }, warning };
+}
+
+/** Quotes a word for a POSIX shell, if necessary. @param {string} word */
+const quote = (word) => (/^[\w@:./+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
+/** @param {string} tarball an absolute path */
+function installCommands(tarball) {
+  const file = quote(tarball);
+  return {
+    install: `mkdir -p vendor && cp ${file} vendor && npm install ./vendor/${path.basename(tarball)}`,
+    swap: `npx --yes ${quote(`file:${tarball}`)} swap --vendor ${file} && npm install`
+  };
+}
+
+function readFlags() {
+  const { values, positionals } = readArguments(USAGE, {
+    options: {
+      alpine: { type: 'boolean' },
+      platform: { type: 'string', multiple: true },
+      linux: { type: 'boolean' },
+      binaries: { type: 'string' }
+    },
+    allowPositionals: true
+  });
+  const names = [...(values.alpine ? [ALPINE] : []), ...(values.platform ?? [])];
+  const unknown = names.find((name) => !PLATFORMS.some(({ abi }) => abi === name));
+  if (unknown !== undefined) refuse(USAGE, `--platform: unknown platform "${unknown}"`);
+  if (values.binaries && names.length > 0)
+    refuse(USAGE, '--binaries cannot be combined with --alpine or --platform');
+  const platforms = [...new Set([...(values.linux ? LINUX : []), ...names.map(platformNamed)])];
+  return { platforms, folder: values.binaries, destination: path.resolve(positionals[0] ?? ROOT) };
+}
+
+/**
+ * @param {ReturnType<typeof readFlags>} flags
+ * @returns {Promise<{binaries: Binaries, warning?: string}>}
+ */
+async function collect({ platforms, folder }) {
+  if (folder) return { binaries: binariesIn(folder) };
+  return platforms.length > 0 ? builtFor(platforms) : { binaries: await builtHere() };
+}
+
+async function main() {
+  const flags = readFlags();
+  const { folder, destination } = flags;
+  // Before the long build, so that a wrong destination fails at once.
+  fs.mkdirSync(destination, { recursive: true });
+  const { binaries, warning } = await collect(flags);
+  const systems = Object.keys(binaries);
+  if (systems.length === 0) return refuse(USAGE, `${folder} contains no redis-native.PLATFORM.node file.`);
+  await ensureDependencies(['esbuild']);
+  const tarball = await packVendor(binaries, destination);
+  say(`${tarball}\nIt runs on ${systems.join(', ')}.`);
+  if (warning) say(warning);
+  if (!systems.includes(ALPINE))
+    say("For jambonz's Alpine images (x64), run: npm run pack:vendor -- --alpine");
+  const { install, swap } = installCommands(tarball);
+  say(`\nTo add it to an app as @jambonz/redis-native, run this in the app's folder:\n\n  ${install}`);
+  say(
+    `\nTo replace @jambonz/realtimedb-helpers in a jambonz app, run this in the app's folder:\n\n  ${swap}`
+  );
+}
+
+if (require.main === module) main().catch(fail);
+
+module.exports = { packVendor };

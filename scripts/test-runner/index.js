@@ -1,0 +1,152 @@
+'use strict';
+
+const { findRedis } = require('../servers/redis-binary');
+const { ensureBuilt } = require('../build');
+const { readArguments, readPattern, refuse } = require('../common/flags');
+const { ensureDependencies } = require('../common/npm-packages');
+const { fail, say, since } = require('../common/output');
+const { VERSIONS, latestOf } = require('../downloads/node-versions');
+const { download } = require('./downloads');
+const { dependsOnNodeVersion, downloadsOf, partOf, quickFiles, testFilesIn } = require('./files');
+const { describeCounts, failSkipsInCi, oneCheck, total } = require('./results');
+const { lintSteps, nodeStep, rustSteps } = require('./steps');
+
+/** @param {string} version @returns {string} such as 24 */
+const majorOf = (version) => version.split('.')[0];
+
+const USAGE = `usage: npm test [-- [options] [test file or folder ...]]
+  --quick         run a subset that takes about a minute, and needs no download except Redis
+  --name PATTERN  run only the tests whose name matches this regular expression
+  --only PART     run only one part: js, rust or lint; or half of js: client, or cli with the packages and pages
+  --also VERSION  repeat the named files, or those that depend on the runtime, on Node.js ${VERSIONS.map(majorOf).join(', ')}
+  --timeout N     stop a file if no test begins or ends for N seconds (default 120, or 600 for slow files)
+With a file, a folder, --quick or --name, only JavaScript tests run, and the addon is built with little optimization.
+With LONG_TESTS=1, the slow variants of tests run too.
+With CI=true, a test fails if its prerequisite is missing. Otherwise it is skipped.`;
+const MAX_TIMEOUT = 86_400;
+
+/** @typedef {import('./steps').Step} Step */
+/** @typedef {{name: string, counts: import('./results').Counts, duration: string}} Result */
+
+function readFlags() {
+  const text = { type: /** @type {const} */ ('string') };
+  const { values, positionals } = readArguments(USAGE, {
+    options: { only: text, also: text, name: text, timeout: text, quick: { type: 'boolean' } },
+    allowPositionals: true
+  });
+  const { also, name: pattern, quick = false } = values;
+  if (pattern !== undefined) readPattern(USAGE, '--name', pattern);
+
+  const places = [...(quick ? quickFiles() : []), ...positionals];
+  const isSubset = places.length > 0 || pattern !== undefined;
+  const only = values.only ?? (isSubset ? 'js' : undefined);
+  if (only !== undefined && !['js', 'rust', 'lint', 'client', 'cli'].includes(only))
+    return refuse(USAGE, `--only must be js, rust, lint, client or cli, not "${only}"`);
+  if (isSubset && only !== 'js')
+    return refuse(USAGE, `--only ${only} cannot be combined with a file, a folder, --quick or --name`);
+
+  const other = also === undefined ? undefined : latestOf(also);
+  if (also !== undefined && other === undefined)
+    return refuse(USAGE, `--also must be one of the major versions below, not "${also}"`);
+  const timeout = values.timeout === undefined ? undefined : Number(values.timeout);
+  if (timeout !== undefined && !(timeout > 0 && timeout < MAX_TIMEOUT))
+    return refuse(USAGE, `--timeout must be between 0 and ${MAX_TIMEOUT} seconds, not "${values.timeout}"`);
+
+  const found = [...new Set((places.length > 0 ? places : ['__test__']).flatMap(testFilesIn))];
+  const isHalf = only === 'client' || only === 'cli';
+  const files = isHalf ? found.filter((file) => partOf(file) === only) : found;
+  return {
+    parts: only ? [isHalf ? 'js' : only] : ['rust', 'lint', 'js'],
+    files,
+    // Reading the declarations here reports a wrong one before anything is built.
+    downloads: downloadsOf(files),
+    pattern,
+    timeout,
+    isSubset,
+    needsPackages: !quick || positionals.length > 0,
+    other: also === majorOf(process.versions.node) ? undefined : other
+  };
+}
+
+/**
+ * @param {Step} step an exception counts as a failure
+ * @returns {Promise<Result>}
+ */
+async function runStep({ name, execute }) {
+  say(`\n=== ${name}`);
+  const start = performance.now();
+  const counts = await execute().then(failSkipsInCi, (error) => {
+    say(error.message);
+    return oneCheck(false);
+  });
+  const result = { name, counts, duration: since(start) };
+  say(`--- ${name}: ${verdictOf(result)}, ${result.duration}`);
+  return result;
+}
+
+/** @param {Result} result */
+function verdictOf({ counts }) {
+  if (counts.failed > 0) return 'FAILED';
+  return counts.skips.length > 0 ? 'SKIPS' : 'ok';
+}
+
+async function redisServer() {
+  const { server, version, flavour } = await findRedis({ log: say });
+  say(`${flavour} ${version}: ${server}`);
+  // Saves each test file the search for a server.
+  process.env.REDIS_SERVER_BIN = server;
+}
+
+/** @param {ReturnType<typeof readFlags>} flags @returns {Step[]} they count only if they fail */
+function preparations({ parts, downloads, isSubset, needsPackages }) {
+  /** @type {Array<[string, () => Promise<void>]>} */
+  const all = needsPackages ? [['npm packages', ensureDependencies]] : [];
+  if (parts.includes('js'))
+    all.push(
+      ['native addon', () => ensureBuilt({ quick: isSubset })],
+      ['redis server', redisServer],
+      ['downloads', () => download(downloads)]
+    );
+  return all.map(([name, prepare]) => ({ name, execute: () => prepare().then(() => total([])) }));
+}
+
+/** @param {ReturnType<typeof readFlags>} flags @returns {Step[]} */
+function checks({ parts, files, pattern, timeout, isSubset, other }) {
+  // Only times that were measured under the same load can be compared.
+  const js = [nodeStep(files, { pattern, timeout, records: !isSubset })];
+  const repeated = isSubset ? files : files.filter(dependsOnNodeVersion);
+  if (other && repeated.length > 0) js.push(nodeStep(repeated, { pattern, timeout, version: other }));
+
+  /** @type {Record<string, Step[]>} */
+  const steps = { rust: rustSteps(), lint: lintSteps(), js };
+  return parts.flatMap((part) => steps[part]);
+}
+
+/** @returns {Promise<Result[]>} of the first failed preparation, or of all checks */
+async function runAll() {
+  const flags = readFlags();
+  for (const step of preparations(flags)) {
+    const result = await runStep(step);
+    if (result.counts.failed > 0) return [result];
+  }
+  const results = [];
+  for (const step of checks(flags)) results.push(await runStep(step));
+  return results;
+}
+
+/** @param {Result[]} results */
+function report(results) {
+  say('\n=== summary');
+  for (const result of results) {
+    say(
+      `${verdictOf(result).padEnd(6)} ${result.name} (${result.duration}): ${describeCounts(result.counts)}`
+    );
+    for (const failure of result.counts.failures ?? []) say(`       ${failure}`);
+  }
+  const counts = total(results.map((result) => result.counts));
+  // The last line is the verdict, for people and for programs that read only the end.
+  say(`\n${describeCounts(counts)}`);
+  if (counts.failed > 0) process.exitCode = 1;
+}
+
+runAll().then(report, fail);

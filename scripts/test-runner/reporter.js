@@ -1,0 +1,75 @@
+'use strict';
+
+// A reporter for `node --test` that writes one line of JSON when a test begins, ends or has a result. The summary of
+// Node.js leaves out skipped suites and the reasons for skips, and counts a file without tests as a passed test.
+
+const path = require('node:path');
+
+/**
+ * @typedef {object} Report has one of these properties
+ * @property {string} [began] the test's title, after those of its suites
+ * @property {string} [ended]
+ * @property {import('./results').Counts} [counts]
+ */
+
+/** Node.js 20 reports the tests that --test-name-pattern leaves out as skipped, with this reason. */
+const FILTERED = 'test name does not match pattern';
+const MAX_MESSAGE_LENGTH = 300;
+
+/**
+ * @param {{file?: string, line?: number, details: {error: Error & {signal?: string}}}} test
+ * @param {string} title
+ */
+function describeFailure({ file = '', line, details: { error } }, title) {
+  const message = String(/** @type {Error | undefined} */ (error.cause)?.message ?? error.message);
+  const oneLine = message.replaceAll(/\s+/g, ' ').slice(0, MAX_MESSAGE_LENGTH);
+  return `${path.relative('', file)}:${line}: ${title}: ${oneLine}${error.signal ? ` (${error.signal})` : ''}`;
+}
+
+/**
+ * @param {{type: string, data: any}} event `test:pass` or `test:fail`
+ * @param {string} title
+ * @returns {import('./results').Counts | undefined}
+ */
+function countsOf({ type, data }, title) {
+  const { name, skip, todo, details } = data;
+  const reason = skip ?? todo;
+  const none = { passed: 0, failed: 0, skips: [] };
+  if (reason === FILTERED) return undefined;
+
+  if (type === 'test:fail' && !todo) {
+    if (details.error?.failureType === 'subtestsFailed') return undefined;
+    return { ...none, failed: 1, failures: [describeFailure(data, title)] };
+  }
+  if (reason) return { ...none, skips: [reason === true ? 'no reason given' : reason] };
+  return details.type === 'suite' || name.endsWith('.test.js') ? undefined : { ...none, passed: 1 };
+}
+
+/**
+ * @param {string[]} suites the latest name at each level of nesting
+ * @param {{name: string, nesting: number}} test
+ */
+const titleOf = (suites, { name, nesting }) => [...suites.slice(0, nesting), name].join(' > ');
+
+/** @param {AsyncIterable<{type: string, data: any}>} events */
+module.exports = async function* report(events) {
+  const line = (/** @type {Report} */ content) => `${JSON.stringify(content)}\n`;
+  // Tests begin and end in any order, but `test:start` and the results come in the order of their definition.
+  /** @type {string[]} */
+  const running = [];
+  /** @type {string[]} */
+  const reported = [];
+
+  for await (const event of events) {
+    const { type, data } = event;
+    if (type === 'test:start') reported[data.nesting] = data.name;
+    if (type === 'test:pass' || type === 'test:fail')
+      yield line({ counts: countsOf(event, titleOf(reported, data)) });
+
+    if (type === 'test:dequeue' && !data.name.endsWith('.test.js')) {
+      running[data.nesting] = data.name;
+      yield line({ began: titleOf(running, data) });
+    }
+    if (type === 'test:complete') yield line({ ended: titleOf(running, data) });
+  }
+};

@@ -1,0 +1,97 @@
+'use strict';
+
+// Runs one test file, and stops it if it makes no progress.
+
+const { spawn } = require('node:child_process');
+const { once } = require('node:events');
+const os = require('node:os');
+const path = require('node:path');
+const { createInterface } = require('node:readline');
+const { ROOT } = require('../common/root');
+const { isSensitiveToDelays } = require('./files');
+const { total, withExitCode } = require('./results');
+
+/** @typedef {import('./results').Counts} Counts */
+
+const REPORTERS = [
+  ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
+  ...[`--test-reporter=${path.join(__dirname, 'reporter.js')}`, '--test-reporter-destination=stderr']
+];
+/** Added to the nice value of a file that is not sensitive to delays, so that the sensitive ones get the CPU first. */
+const NICENESS = 5;
+
+/** @param {string} program a Node.js */
+function environmentFor(program) {
+  // With extra CAs, Node.js takes up to three times as long to start. Only a download needs them (see `cached`).
+  const { NODE_EXTRA_CA_CERTS, ...env } = process.env;
+  // For what the tests start by the name `node`, npm among it.
+  const PATH = `${path.dirname(program)}${path.delimiter}${env.PATH}`;
+  return { DOWNLOAD_CA_CERTS: NODE_EXTRA_CA_CERTS, ...env, PATH };
+}
+
+/** Collects the lines of test-reporter.js. */
+class Progress {
+  /** @type {Counts[]} */
+  #results = [];
+  /** @type {Set<string>} */
+  #running = new Set();
+
+  /** @param {import('./reporter').Report} report */
+  add({ began, ended, counts }) {
+    if (began) this.#running.add(began);
+    if (ended) this.#running.delete(ended);
+    if (counts) this.#results.push(counts);
+  }
+
+  get counts() {
+    return total(this.#results);
+  }
+
+  /** @returns {string} what the file waits for */
+  describe() {
+    const titles = [...this.#running];
+    const innermost = titles.filter((title) => !titles.some((other) => other.startsWith(`${title} > `)));
+    return innermost.join('; ') || 'a hook, or something that a test has left running';
+  }
+}
+
+/**
+ * @param {string} file
+ * @param {object} how
+ * @param {string} how.program a Node.js
+ * @param {string} [how.pattern] of test names
+ * @param {number} how.timeout seconds in which some test must begin or end
+ * @param {boolean} how.isOnlyFile then the output is printed at once instead of returned
+ * @returns {Promise<{counts: Counts, output: string}>}
+ */
+async function runFile(file, { program, pattern, timeout, isOnlyFile }) {
+  const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
+  const child = spawn(program, ['--test', ...REPORTERS, ...filter, file], {
+    cwd: ROOT,
+    env: environmentFor(program),
+    stdio: ['ignore', isOnlyFile ? 'inherit' : 'pipe', 'pipe']
+  });
+  if (child.pid && !isOnlyFile && !isSensitiveToDelays(file))
+    os.setPriority(child.pid, Math.min(os.getPriority() + NICENESS, os.constants.priority.PRIORITY_LOW));
+
+  const progress = new Progress();
+  const watchdog = setTimeout(() => {
+    const failure = `${file}: ${progress.describe()}: no progress for ${timeout} s, so the file was stopped (see --timeout)`;
+    progress.add({ counts: { passed: 0, failed: 1, skips: [], failures: [failure] } });
+    child.kill();
+  }, timeout * 1000);
+
+  let output = '';
+  child.stdout?.setEncoding('utf8').on('data', (text) => (output += text));
+  createInterface(/** @type {import('node:stream').Readable} */ (child.stderr)).on('line', (line) => {
+    if (child.killed) return;
+    watchdog.refresh();
+    if (line.startsWith('{')) progress.add(JSON.parse(line));
+    else output += `${line}\n`;
+  });
+
+  const [code] = await once(child, 'close').finally(() => clearTimeout(watchdog));
+  return { counts: withExitCode(code ?? 1, progress.counts, `${file}: node --test has crashed`), output };
+}
+
+module.exports = { runFile };

@@ -1,0 +1,145 @@
+'use strict';
+
+const { execFileSync } = require('node:child_process');
+const { toolScript } = require('../common/npm-packages');
+const { say, since } = require('../common/output');
+const { ROOT } = require('../common/root');
+const { run } = require('../common/run');
+const { nodeProgram } = require('../downloads/node-versions');
+const { condaLinter } = require('../servers/conda-forge');
+const { timeoutOf } = require('./files');
+const { runFile } = require('./run-file');
+const { oneCheck, total, withExitCode } = require('./results');
+const { recordTimes, runAll } = require('./schedule');
+
+/** @typedef {import('./results').Counts} Counts */
+/** @typedef {{name: string, execute: () => Promise<Counts>}} Step */
+
+/** Lines of the `spec` reporter that the summary of `npm test` replaces. */
+const FILE_SUMMARY = /^ℹ (?:tests|suites|pass|fail|cancelled|skipped|todo|duration_ms) [\d.]+\n/gm;
+const FAILURE_DETAILS = '✖ failing tests:';
+
+/**
+ * @param {string} command
+ * @param {string[]} args
+ */
+async function check(command, args) {
+  const { code } = await run(command, args);
+  return oneCheck(code === 0);
+}
+
+/**
+ * @param {string} text
+ * @param {RegExp} pattern global, with a number as its first group
+ */
+function sum(text, pattern) {
+  return [...text.matchAll(pattern)].reduce((all, match) => all + Number(match[1]), 0);
+}
+
+async function cargoTest() {
+  const { code, output } = await run('cargo', ['test', '--locked', '--no-default-features'], {
+    capture: true
+  });
+  const counts = {
+    passed: sum(output, /^test result:.* (\d+) passed/gm),
+    failed: sum(output, /^test result:.* (\d+) failed/gm),
+    skips: Array(sum(output, /^test result:.* (\d+) ignored/gm)).fill('ignored by cargo test')
+  };
+  return withExitCode(code, counts, 'cargo test has crashed or did not compile');
+}
+
+/** @returns {Step[]} */
+function rustSteps() {
+  const clippy = ['clippy', '--locked', '--all-targets'];
+  const deny = ['--', '-D', 'warnings'];
+  return [
+    { name: 'cargo fmt', execute: () => check('cargo', ['fmt', '--check']) },
+    { name: 'cargo clippy', execute: () => check('cargo', [...clippy, ...deny]) },
+    {
+      name: 'cargo clippy, core without Node.js',
+      execute: () => check('cargo', [...clippy, '--no-default-features', ...deny])
+    },
+    { name: 'cargo test, core without Node.js', execute: cargoTest }
+  ];
+}
+
+/** @returns {string[]} the files of the repository that begin with the line `#!...sh` */
+function shellScripts() {
+  const pattern = '^#!.*[/ ](ba)?sh$';
+  const options = { cwd: ROOT, encoding: /** @type {const} */ ('utf8') };
+  const lines = execFileSync('git', ['grep', '--untracked', '-nIE', pattern], options);
+  return Array.from(lines.matchAll(/^([^:\n]+):1:/gm), ([, file]) => file);
+}
+
+/**
+ * @param {string[]} names the linters that the check needs
+ * @param {(...programs: string[]) => Promise<Counts>} lint
+ * @returns {Promise<Counts>} a skip if a linter cannot be downloaded
+ */
+function withLinters(names, lint) {
+  return Promise.all(names.map((name) => condaLinter(name, say))).then(
+    (programs) => lint(...programs),
+    (error) => ({ passed: 0, failed: 0, skips: [`needs ${names.join(' and ')}: ${error.message}`] })
+  );
+}
+
+/** @returns {Step[]} */
+function lintSteps() {
+  const node = (/** @type {string} */ tool, /** @type {string} */ bin, /** @type {string[]} */ ...args) =>
+    check(process.execPath, [toolScript(tool, bin), ...args]);
+  return [
+    { name: 'biome', execute: () => node('@biomejs/biome', 'biome', 'check', '--error-on-warnings', '.') },
+    { name: 'tsc', execute: () => node('typescript', 'tsc', '--noEmit', '-p', '.') },
+    {
+      name: 'shellcheck',
+      execute: () => withLinters(['shellcheck'], (program) => check(program, ['-x', ...shellScripts()]))
+    },
+    {
+      name: 'actionlint',
+      execute: () =>
+        withLinters(['actionlint', 'shellcheck'], (program, shellcheck) =>
+          check(program, ['-shellcheck', shellcheck])
+        )
+    }
+  ];
+}
+
+/**
+ * Prints the output of each file when it has ended, and the details of all failures at the end.
+ * @param {string[]} files
+ * @param {{pattern?: string, version?: string, timeout?: number, records?: boolean}} how pattern: of test names;
+ *   version: of another Node.js; timeout: seconds; records: whether the times are kept for the next run
+ * @returns {Step}
+ */
+function nodeStep(files, { pattern, version, timeout, records }) {
+  async function execute() {
+    const program = version ? await nodeProgram(version) : process.execPath;
+    const isOnlyFile = files.length === 1;
+    /** @type {Counts[]} */
+    const results = [];
+    /** @type {Record<string, number>} */
+    const times = {};
+    let details = '';
+
+    await runAll(files, async (file) => {
+      const start = performance.now();
+      const how = { program, pattern, isOnlyFile, timeout: timeout ?? timeoutOf(file) };
+      const { counts, output } = await runFile(file, how);
+      results.push(counts);
+      times[file] = Math.round(performance.now() - start) / 1000;
+
+      const [tests, failures = ''] = output.replace(FILE_SUMMARY, '').split(FAILURE_DETAILS);
+      details += failures;
+      say(`${tests}# ${file}: ${since(start)} (${results.length} of ${files.length})`);
+    });
+    if (details) say(`\n${FAILURE_DETAILS}${details}`);
+    if (records) recordTimes(times);
+
+    const counts = total(results);
+    if (counts.passed + counts.failed + counts.skips.length === 0) throw new Error('no test has run');
+    return counts;
+  }
+  return { name: version ? `node ${version} --test` : 'node --test', execute };
+}
+
+module.exports = { lintSteps, nodeStep, rustSteps };
