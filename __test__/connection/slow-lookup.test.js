@@ -7,6 +7,7 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { clientFor, proxiesFor, redisFor, sentinelsFor } = require('../support/fixtures');
@@ -81,6 +82,20 @@ function inside() {
       await four.cli('REPLICAOF', '::1', six.port);
       await client.set('k', 'six');
       assert.equal(await six.cli('GET', 'k'), 'six');
+    });
+
+    it('is awaited once it has shown an IPv6 address, because IPv4 may lead to another server', async (t) => {
+      names.set('two.test', {
+        a: ['127.0.0.1'],
+        aaaa: ['::1'],
+        get aaaaAfter() {
+          return sleep(1500);
+        }
+      });
+      const other = await redisFor(t, { password: 'other' });
+      await redisFor(t, { host: '::1', port: other.port, password: 'right' });
+      const { client } = clientFor(t, { host: 'two.test', port: other.port, password: 'right' });
+      await nextEvent(client, 'ready');
     });
 
     it('is reached by IPv6 in the first attempt of each client, if IPv4 is refused', async (t) => {

@@ -64,6 +64,8 @@ async function startNameServer(names) {
   const socket = dgram.createSocket('udp4');
   /** The name and the port of each lookup that has asked for AAAA. */
   const askedAaaa = new Set();
+  let isClosed = false;
+  socket.on('close', () => (isClosed = true));
   socket.on('message', async (query, { port, address }) => {
     const { name, type, end } = questionOf(query);
     const entry = names.get(name);
@@ -73,6 +75,7 @@ async function startNameServer(names) {
     if (type === 'aaaa') await entry?.aaaaAfter;
 
     const send = () => {
+      if (isClosed) return;
       const fails = entry?.fails || (entry?.failsWithAaaa && askedAaaa.has(`${name} ${port}`));
       const code = fails ? SERVFAIL : entry ? 0 : NXDOMAIN;
       socket.send(answerTo(query, end, code, entry?.[type] ?? []), port, address);

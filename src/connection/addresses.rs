@@ -1,6 +1,6 @@
 //! Tries the addresses of a host until one is suitable.
 
-use super::resolve::{Resolved, note_connected, resolve};
+use super::resolve::{Resolved, resolve};
 use crate::address::Address;
 use crate::error::Error;
 use futures_util::future::OptionFuture;
@@ -66,10 +66,7 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
             Some(result) = setting_up.next() => {
                 next_start = Instant::now();
                 match result {
-                    Ok(value) if is_preferred(&value) => {
-                        note_connected(address);
-                        return Ok(value);
-                    }
+                    Ok(value) if is_preferred(&value) => return Ok(value),
                     Ok(value) => _ = outcome.second_best.get_or_insert((value, next_start)),
                     // More attempts with the same credentials could lock the account.
                     Err(error) if error.is_auth() && outcome.second_best.is_none() => return Err(error),

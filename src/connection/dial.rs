@@ -3,7 +3,7 @@
 use super::addresses::connect_any;
 use super::handshake::Handshake;
 use super::stream::{RawIo, Stream};
-use super::{Connection, Replication, Resolved, resolve};
+use super::{Connection, Replication, Resolved, note_connected, resolve};
 use crate::address::Address;
 use crate::config::{Config, Endpoint};
 use crate::error::Error;
@@ -98,7 +98,11 @@ impl Connector<'_> {
         let is_preferred = |(_, replication): &(Connection, Replication)| {
             !(wants_master && replication.role.is_replica())
         };
-        connect_any(found, reachable, config.family, set_up, is_preferred).await
+        let connected = connect_any(found, reachable, config.family, set_up, is_preferred).await?;
+        if is_preferred(&connected) {
+            note_connected(reachable);
+        }
+        Ok(connected)
     }
 
     /// `reopen` makes another connection to the same server, if the handshake needs one.

@@ -23,7 +23,7 @@ pub use handshake::unavailable_commands;
 pub use poller::{LoopRegistration, SocketId, SocketSet};
 pub use replication::{History, Probe, Replication, Role};
 pub use reply_limit::ask_reply_limit;
-pub use resolve::{Resolved, resolve};
+pub use resolve::{Resolved, note_connected, resolve};
 pub use setup::SetupConnection;
 pub use state::{Connection, ServerId};
 pub use stream::Stream;

@@ -9,7 +9,7 @@ use crate::error::Error;
 use crate::sync::Lock;
 use dns_lookup::{AddrFamily, AddrInfoHints, LookupError, SockType, getaddrinfo};
 use futures_util::future::{BoxFuture, FutureExt, Shared};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 use std::sync::Mutex;
 use std::time::Duration;
@@ -21,6 +21,10 @@ const BOTH_FAMILIES_HEAD_START: Duration = Duration::from_millis(500);
 
 /// The names whose lookup starts with IPv4. All connections of the process use the same resolver, so they share this.
 static IPV4_FIRST: Mutex<BTreeMap<String, Ipv4First>> = Mutex::new(BTreeMap::new());
+
+/// The names whose slow lookup has found an IPv6 address. Their next lookups are awaited, because IPv4 may lead to
+/// another server.
+static SLOW_WITH_IPV6: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 
 /// A call of the resolver, on a thread of its own. Its addresses have no port.
 type Lookup = Shared<BoxFuture<'static, Result<Vec<SocketAddr>, Error>>>;
@@ -91,12 +95,19 @@ async fn look_up_any(host: String) -> Result<(Vec<SocketAddr>, Option<Lookup>), 
 
     let both = start_lookup(&host, 0);
     let ipv4 = async {
-        let _ = timeout(BOTH_FAMILIES_HEAD_START, both.clone()).await;
+        let is_awaited = SLOW_WITH_IPV6.locked().contains(&host);
+        let head_start = if is_awaited { Duration::MAX } else { BOTH_FAMILIES_HEAD_START };
+        let _ = timeout(head_start, both.clone()).await;
         start_lookup(&host, 4).await
     };
     tokio::select! {
         biased;
-        Ok(found) = both.clone() => Ok((found, None)),
+        Ok(found) = both.clone() => {
+            if !found.iter().any(SocketAddr::is_ipv6) {
+                SLOW_WITH_IPV6.locked().remove(&host);
+            }
+            Ok((found, None))
+        }
         Ok(found) = ipv4 => {
             let slower = both.peek().is_none().then(|| both.clone());
             let state = Ipv4First { has_connected: false, is_trying_both: true, slower: slower.clone() };
@@ -127,6 +138,7 @@ async fn note_result_of_both(host: String, both: Lookup) {
     let mut names = IPV4_FIRST.locked();
     if has_ipv6 {
         names.remove(&host);
+        SLOW_WITH_IPV6.locked().insert(host);
     } else if let Some(state) = names.get_mut(&host) {
         state.is_trying_both = false;
         state.slower = None;

@@ -5,7 +5,7 @@ use super::event::{SentinelEvent, parse};
 use super::query::{Answer, Directory, Queries};
 use crate::address::Address;
 use crate::config::{Config, SentinelGroup};
-use crate::connection::{Resolved, connect_resolved, resolve};
+use crate::connection::{Resolved, connect_resolved, note_connected, resolve};
 use crate::contain::contain_task;
 use crate::error::Error;
 use crate::faults::Faults;
@@ -249,6 +249,7 @@ impl Peer {
         let (for_queries, mut for_events) =
             self.with_timeout(SETUP_TIMEOUT_MS, logins, Error::unanswered).await?;
         self.measure(sent_at);
+        note_connected(&reachable);
 
         let run_id = for_events.run_id.take();
         let needless_password = for_events.auth_error.is_some();
