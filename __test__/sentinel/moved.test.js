@@ -5,6 +5,7 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
 const { clientFor, proxiesFor, sentinelsFor } = require('../support/fixtures');
 const { LONG } = require('../support/long-tests');
 const { nextEvent } = require('../support/next-event');
@@ -57,6 +58,21 @@ describe('Sentinel addresses that move', { concurrency: true }, () => {
   it('are followed if the ACL hides the state of the master', LONG, (t) =>
     assertFollows(t, 3, HIDDEN, LOGIN)
   );
+
+  it('do not move a client whose master works, because another client fails', LONG, async (t) => {
+    const [old, next] = await Promise.all([
+      sentinelsFor(t, { replicas: 0, password: 'right', ...HIDDEN }),
+      sentinelsFor(t, { replicas: 0, password: 'right', ...HIDDEN })
+    ]);
+    const { client, moveTo } = await behindAddresses(t, old, 1, LOGIN);
+    moveTo(next.sentinels);
+    const failing = client.duplicate({ password: 'wrong' }).on('error', () => undefined);
+    t.after(() => failing.disconnect());
+
+    // The addresses would be checked after ten seconds of failures.
+    await sleep(14_000);
+    assert.equal(await client.get('k'), 'old');
+  });
 
   for (const [what, count, others, choose] of [
     ['a lone Sentinel', 1, { sentinels: 1 }, (other) => other.sentinels],

@@ -43,6 +43,8 @@ struct Group {
     config: Arc<Config>,
     settings: SentinelGroup,
     started: Instant,
+    /// Each client that is connected to a node holds a clone.
+    served: Arc<()>,
     state: Mutex<State>,
 }
 
@@ -89,6 +91,7 @@ impl Drop for Task {
 /// A client's membership in a group. It ends on drop.
 pub struct Subscription {
     group: Arc<Group>,
+    served: Option<Arc<()>>,
     _listener: Arc<Listener>,
 }
 
@@ -99,7 +102,7 @@ impl Subscription {
         let group = Group::find_or_start(config)?;
         let listener = Arc::new(listener);
         group.state().listeners.push(Arc::downgrade(&listener));
-        let subscription = Self { group, _listener: listener };
+        let subscription = Self { group, served: None, _listener: listener };
         subscription.ask();
         Some(subscription)
     }
@@ -123,11 +126,16 @@ impl Subscription {
         self.group.apply(0, PeerReport::Unserved);
     }
 
+    /// Records whether the client is connected to a node.
+    pub fn set_served(&mut self, is_served: bool) {
+        self.served = is_served.then(|| Arc::clone(&self.group.served));
+    }
+
     /// Checks in the background whether the configured addresses have moved to a new deployment, if the Sentinels have
     /// given up. The client has found no node for `unserved_for`.
     pub fn recheck_addresses(&self, unserved_for: Millis) {
         let mut state = self.group.state();
-        let addresses = state.view.addresses_to_recheck(unserved_for);
+        let addresses = self.group.addresses_to_recheck(&state, unserved_for);
         if addresses.is_empty() || state.recheck.as_ref().is_some_and(|it| !it.is_finished()) {
             return;
         }
@@ -164,6 +172,7 @@ impl Group {
                 config: Arc::clone(config),
                 settings: settings.clone(),
                 started: Instant::now(),
+                served: Arc::default(),
                 state: Mutex::new(State { view: Arc::new(view), ..State::default() }),
             });
 
@@ -238,6 +247,12 @@ impl Group {
         PeerTask { wake, task: Task::spawn(peer.run()) }
     }
 
+    /// There are none while any client has a node, because that client would have to leave it.
+    fn addresses_to_recheck(&self, state: &State, unserved_for: Millis) -> Vec<Address> {
+        let is_served = Arc::strong_count(&self.served) > 1;
+        if is_served { Vec::new() } else { state.view.addresses_to_recheck(unserved_for) }
+    }
+
     /// A peer that reports nothing, because its failure says nothing about the Sentinel that is connected.
     fn silent_peer(&self, address: Address) -> Peer {
         let (config, settings) = (Arc::clone(&self.config), self.settings.clone());
@@ -248,7 +263,7 @@ impl Group {
     /// clients do not return to the retired nodes if those are started again.
     fn restart_if_moved(self: &Arc<Self>, found: &[Option<Vec<PeerReport>>], unserved_for: Millis) {
         let mut state = self.state();
-        let has_recovered = state.view.addresses_to_recheck(unserved_for).is_empty();
+        let has_recovered = self.addresses_to_recheck(&state, unserved_for).is_empty();
         if has_recovered || !state.view.has_moved(found) {
             return;
         }

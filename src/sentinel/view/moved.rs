@@ -22,13 +22,13 @@ fn has_given_up(answer: &Answer, unserved_for: Millis) -> bool {
 
 impl View {
     /// The configured addresses that are worth a new connection, if a client has found no node for `unserved_for`.
-    /// There are none until all trusted Sentinels have given up.
+    /// There are none until all trusted Sentinels have given up, or if no address is still connected to one.
     pub fn addresses_to_recheck(&self, unserved_for: Millis) -> Vec<Address> {
-        if !self.answers().all(|answer| has_given_up(answer, unserved_for)) {
+        let is_connected = self.seeds().any(|it| it.answer.is_some() && self.trusts(it));
+        if !is_connected || !self.answers().all(|answer| has_given_up(answer, unserved_for)) {
             return Vec::new();
         }
-        let connected = self.seeds().filter(|it| it.answer.is_some() && self.trusts(it));
-        connected.map(|it| it.address.clone()).collect()
+        self.seeds().map(|it| it.address.clone()).collect()
     }
 
     /// Whether the addresses have moved. `found` has the reports of a new connection to each, or `None` if it failed.
@@ -96,6 +96,17 @@ mod tests {
             let expected = Vec::from_iter(is_checked.then(|| sentinel(0)));
             assert_eq!(view.addresses_to_recheck(unserved_for), expected, "{other:?}");
         }
+    }
+
+    #[test]
+    fn an_address_that_does_not_answer_is_checked_too() {
+        let mut view = View::new(&[0, 1, 2].map(sentinel), true);
+        assert_eq!(view.addresses_to_recheck(0), []);
+
+        for id in 0..2 {
+            view.apply(0, id, &answer(Lost, &[1]).into());
+        }
+        assert_eq!(view.addresses_to_recheck(0), [0, 1, 2].map(sentinel));
     }
 
     #[test]

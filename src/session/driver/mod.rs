@@ -152,6 +152,9 @@ impl Driver {
 
         // The health is updated before the actions, so that an event listener sees the new state.
         *self.health.locked() = self.machine.health();
+        if let Some(sentinels) = &mut self.sentinels {
+            sentinels.set_served(self.machine.serving().is_some());
+        }
         for action in actions {
             self.execute(action);
         }

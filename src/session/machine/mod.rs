@@ -232,7 +232,7 @@ impl Machine {
     }
 
     /// The current node, unless it has the wrong role.
-    fn serving(&self) -> Option<&Address> {
+    pub fn serving(&self) -> Option<&Address> {
         self.connection
             .as_ref()
             .filter(|connection| !connection.is_demoted)
