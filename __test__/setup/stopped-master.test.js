@@ -103,6 +103,24 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
     await assertKept(site);
   });
 
+  it('also if the stopped server is a former master with a higher offset', { skip: noSite }, async (t) => {
+    const site = await install(t);
+    await site.sh(`for host in ${SECOND} ${LAST}; do ssh $host ip route add blackhole ${MASTER}; done
+      head -c 1000000 /dev/zero | cli -h ${MASTER} -x set large`);
+    await site.until(`cli -h ${SECOND} role; cli -h ${LAST} role`, /slave 10\.0\.0\.1[23] 6379 connected/);
+    const isSecond = /^master/.test(await site.sh(`cli -h ${SECOND} role`));
+    const [promoted, replica] = isSecond ? [SECOND, LAST] : [LAST, SECOND];
+
+    // After a restart, the replica no longer knows the replication id of the former master.
+    await site.sh(`ssh ${replica} systemctl restart redis-node`);
+    await site.until(`cli -h ${replica} role`, /connected/);
+    await site.sh(`${[WRITE, KILL, UNPLUG].join('; ').replaceAll(MASTER, promoted)}; sleep 2
+      ./servers.sh stop ${MASTER}; ssh ${replica} ip route del blackhole ${MASTER}
+      ./servers.sh install ${MASTER}`);
+    assert.match(await site.sh(`cli -h ${replica} role`), /^master/);
+    assert.equal(await site.sh(`cli -h ${replica} get last`), 'write');
+  });
+
   for (const [name, fault, server] of [
     ['has restarted since', `${KILL}; ssh ${LAST} systemctl restart redis-node`, 'redis-6.2'],
     [

@@ -485,6 +485,7 @@ print_status() {
   if control is-running sentinel; then echo "sentinel $(sentinel_address)"; fi
   if ! control is-running redis; then
     echo "node-stopped $(describe_snapshot)"
+    grep -qiE '^ *(replica|slave)of ' redis/redis.conf || echo stopped-as-master
     [ "$(setting redis/redis.conf appendonly)" != yes ] || echo append-only
   # The Sentinels discover a node only after it has loaded its data, and do not list one that is not announced.
   elif [ "$(setting redis/redis.conf replica-announced)" != no ] && ! query_node PING | grep -q ^LOADING; then

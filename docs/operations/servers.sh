@@ -114,7 +114,11 @@ replace_master() { # HOST PORT
   # An append-only file has no offset to compare.
   $without_master || ! contains "$(servers_with append-only)" "$1" || return 1
   # The master's own snapshot is never from an abandoned history, so only its offset is passed.
-  snapshots=$(awk -v master="$1" '$2 == "node-stopped" && NF > 2 { printf " %s", ($1 == master ? $3 : $3 ":" $4 ":" $5) }' "$temporary/status")
+  # That of a former master is, unless it has the replica's replication id. The time 0 has that effect.
+  snapshots=$(awk -v master="$1" '
+    $2 == "node-stopped" && NF > 2 { saved[$1] = $1 == master ? $3 : $3 ":" $4 ":" $5 }
+    $2 == "stopped-as-master" && $1 != master && $1 in saved { sub(/:[0-9]*$/, ":0", saved[$1]) }
+    END { for (host in saved) printf " %s", saved[host] }' "$temporary/status")
   for replica in $(servers_with node); do
     upload_server "$replica" "take-over $1 $2 '$snapshots'" || true
     read_status "$replica" || continue
