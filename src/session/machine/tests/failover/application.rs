@@ -20,12 +20,19 @@ pub struct Write {
     pub was_sent: bool,
     /// `None` until its promise is settled.
     pub is_acknowledged: Option<bool>,
+    /// The code of its error, unless that is a refusal of the server.
+    pub failure: Option<u32>,
 }
 
 impl World<'_> {
     pub(super) fn write(&mut self) {
         let id = u32::try_from(self.writes.len()).unwrap();
-        self.writes.push(Write { submitted: self.now, was_sent: false, is_acknowledged: None });
+        self.writes.push(Write {
+            submitted: self.now,
+            was_sent: false,
+            is_acknowledged: None,
+            failure: None,
+        });
         let batch = format!("{id:06}\r\n").into_bytes();
         let entry = Entry {
             id,
@@ -44,6 +51,9 @@ impl World<'_> {
             let mut reply = Tape::default();
             walk.value(&mut reply);
             let kind = reply.words[0] & token::KIND;
+            if matches!(kind, token::FAILURE | token::FAILURE_WITH_REPLY) {
+                self.writes[id as usize].failure = Some(reply.words[0] >> token::KIND_BITS);
+            }
             if kind == token::FAILURE {
                 // Skips the message.
                 walk.value(&mut reply);

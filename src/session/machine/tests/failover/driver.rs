@@ -3,7 +3,7 @@
 use super::{Process, ServerSide, World};
 use crate::client::{Generation, Input};
 use crate::connection::{Connection, Replication, Role, Stream};
-use crate::dispatcher::{Directive, Gate, Outage, Refusal, Retired};
+use crate::dispatcher::{Directive, Gate, Refusal, Retired};
 use crate::error::Error;
 use crate::resp::Reply;
 use crate::sentinel::PeerReport;
@@ -45,7 +45,7 @@ impl World<'_> {
         }
     }
 
-    pub(super) fn send_input(&mut self, input: Input) {
+    pub(super) fn send_input(&mut self, mut input: Input) {
         match &input {
             Input::Tick { .. } => {}
             Input::SentinelUpdate(it) => self.trace(format_args!("< {} {:?}", it.by, it.report)),
@@ -53,6 +53,12 @@ impl World<'_> {
         }
         if matches!(input, Input::Refused(_, Refusal::NoReplicas)) {
             self.report_to_view(PeerReport::Unserved);
+        }
+
+        // The simulation numbers the Sentinels by their address, and the view in the order of their discovery.
+        if let Input::SentinelUpdate(update) = &mut input {
+            let Some(id) = self.id_in_view(update.by) else { return };
+            Arc::make_mut(update).by = id;
         }
 
         let Some(input) = apply(&mut self.view, self.now, input) else { return };
@@ -87,10 +93,7 @@ impl World<'_> {
             Action::Abandon(_) => self.client.direct(Directive::Abandon),
             Action::Gate(gate) => self.client.direct(Directive::Gate(gate)),
             Action::Unserved => self.report_to_view(PeerReport::Unserved),
-            Action::Outage(outage) => {
-                self.outage = outage;
-                self.client.direct(Directive::Outage(outage));
-            }
+            Action::Outage(outage) => self.client.direct(Directive::Outage(outage)),
             Action::Heartbeat => self.client.send_heartbeat(),
             _ => {}
         }
@@ -100,9 +103,6 @@ impl World<'_> {
         if self.now >= self.next_tick {
             self.next_tick = Millis::MAX;
             self.client.tick(self.now);
-            if !self.awaits_master() {
-                self.outage = Outage::default();
-            }
             self.send_input(tick(self.client.silent_for()));
         }
     }
@@ -153,6 +153,7 @@ impl World<'_> {
         self.client.attach(&connection, &next.replication, &next.reason);
         let is_refusing = next.replication.refuses_writes;
         self.peer = Some(ServerSide::new(connection, next.index, socket, is_refusing));
+        self.last_node = next.index;
 
         if next.is_lost {
             self.send_input(Input::ConnectionClosed(next.generation, "reset".into()));

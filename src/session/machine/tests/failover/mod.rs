@@ -21,7 +21,7 @@ mod sentinels;
 use super::{Machine, Policy};
 use crate::client::{Client, Generation, Input};
 use crate::config::{Config, DeadlineTable, Endpoint};
-use crate::dispatcher::{Outage, Settings};
+use crate::dispatcher::Settings;
 use crate::sentinel::{PeerReport, View};
 use crate::tests::support::{Rng, node, seeds, sentinel};
 use crate::time::Millis;
@@ -52,6 +52,8 @@ enum Process {
 #[derive(Debug, Clone, Copy)]
 struct Setup {
     has_sentinels: bool,
+    /// Only Sentinel 0 is configured, and the client discovers the others.
+    discovers: bool,
     /// `min-replicas-to-write` is 1.
     needs_replica: bool,
     /// `down-after-milliseconds`.
@@ -79,11 +81,11 @@ struct World<'a> {
     /// False until the client connects. Other clients of the process may update the view before.
     has_begun: bool,
     next_tick: Millis,
-    /// The last kind of outage that the state machine has reported, until the outage ends.
-    outage: Outage,
     dials: BTreeMap<Generation, Dial>,
     dials_hang: bool,
     peer: Option<ServerSide>,
+    /// The node of the latest connection.
+    last_node: usize,
     next: Option<Next>,
     scheduled: Vec<(Millis, Input)>,
 
@@ -112,8 +114,9 @@ impl<'a> World<'a> {
         let mut client = Client::with_settings(&config, settings, inputs);
         client.set_clock(0);
 
-        let mut view = View::new(&[0, 1, 2].map(sentinel), false);
-        for id in 0..3 {
+        let configured = if setup.discovers { 1 } else { 3 };
+        let mut view = View::new(&[0, 1, 2].map(sentinel)[..configured], setup.discovers);
+        for id in 0..configured {
             view.apply(0, id, &PeerReport::RoundTrip(2 * setup.latency));
         }
 
@@ -129,10 +132,10 @@ impl<'a> World<'a> {
             session,
             has_begun: false,
             next_tick: 0,
-            outage: Outage::default(),
             dials: BTreeMap::new(),
             dials_hang: false,
             peer: None,
+            last_node: 0,
             next: None,
             scheduled: Vec::new(),
             nodes: [0, 1, 2, FOREIGN].map(Node::new),

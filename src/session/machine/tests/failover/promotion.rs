@@ -81,6 +81,8 @@ struct Schedule<'a> {
     /// The writes that were in flight when a connection to the old master was lost. It may have executed them, so the
     /// client counts them as lost instead of replaying them there.
     interrupted: BTreeSet<u32>,
+    /// The writes that the promoted node has not executed, and that were settled after the return to the old master.
+    returned: BTreeSet<u32>,
 }
 
 /// Chooses the outcome of the first promotion, and whether a second one follows.
@@ -126,6 +128,7 @@ impl<'a> Schedule<'a> {
 
         let setup = Setup {
             has_sentinels: true,
+            discovers: false,
             down_after: 3_000,
             needs_replica,
             sync_delay: 0,
@@ -145,6 +148,7 @@ impl<'a> Schedule<'a> {
             second,
             is_replay_cut: false,
             interrupted: BTreeSet::new(),
+            returned: BTreeSet::new(),
         }
     }
 
@@ -189,6 +193,9 @@ impl<'a> Schedule<'a> {
             let is_on_new = now >= self.promotion && self.world.execution_on(NEW, id).is_some();
             if self.master() == OLD && is_on_new {
                 self.world.provisional.insert(id);
+            }
+            if now >= self.gives_up() && self.world.last_node == OLD && !is_on_new {
+                self.returned.insert(id);
             }
             self.world.overwrite(id, self.master());
         }
@@ -301,22 +308,25 @@ impl<'a> Schedule<'a> {
         }
     }
 
+    /// When the client returns to the old master, if the failover stalls or the promotion is not confirmed in time.
+    fn gives_up(&self) -> Millis {
+        (START + self.world.machine.policy.hold).min(self.promotion + CONFIRMATION)
+    }
+
     /// Whether the guarantee allows that this acknowledged write is lost.
     fn may_lose(&self, id: u32) -> bool {
-        // The client returns to the old master if the failover stalls, or if the promotion is not confirmed in time.
-        let gives_up = (START + self.world.machine.policy.hold).min(self.promotion + CONFIRMATION);
         let on_old_master = self.world.execution_on(OLD, id);
         let is_outside_failover =
-            on_old_master.is_some_and(|at| !(SELECTION_KNOWN..gives_up).contains(&at));
+            on_old_master.is_some_and(|at| !(SELECTION_KNOWN..self.gives_up()).contains(&at));
         let is_unreplayed = self.world.provisional.contains(&id)
             && (self.is_replay_cut || self.interrupted.contains(&id));
-        is_outside_failover || is_unreplayed || self.second.is_some()
+        is_outside_failover || is_unreplayed || self.returned.contains(&id) || self.second.is_some()
     }
 }
 
 #[test]
 fn failovers_keep_the_order_of_writes_and_count_every_lost_one() {
-    play_seeds(SEEDS, &[1387, 1824, 2875], |seed, runtime| {
+    play_seeds(SEEDS, &[1387, 1824, 2875, 62_402_086], |seed, runtime| {
         let mut schedule = Schedule::new(seed, runtime);
         schedule.play().map_err(|why| {
             let Schedule { outcome, second, disturbance, world, .. } = &schedule;

@@ -2,13 +2,17 @@
 
 use super::{FOREIGN, Process, World};
 use crate::error::Error;
-use crate::sentinel::{Answer, Leading, Listed, MasterState, PeerReport, SentinelEvent};
+use crate::sentinel::{
+    Answer, Leading, Listed, MasterState, PeerReport, SentinelEvent, SentinelId,
+};
 use crate::tests::support::{known_as, node, refused, reporting, reports, sentinel};
 use crate::time::Millis;
 
 /// The client passes over a silent Sentinel after this time.
 const REPLY_TIMEOUT_MS: Millis = 400;
 const POLLS_PER_LISTING: u64 = 10;
+/// The Sentinels that one of another deployment lists. They refuse the client's connections.
+pub const FOREIGN_PEERS: [usize; 2] = [8, 9];
 /// A master counts as lost this long after `down-after-milliseconds`.
 const LOST_AFTER_MS: Millis = 10_000;
 
@@ -52,6 +56,20 @@ impl Sentinel {
 }
 
 impl World<'_> {
+    /// The client's id for the Sentinel at this address, unless it does not know that address.
+    pub(super) fn id_in_view(&self, id: usize) -> Option<SentinelId> {
+        if !self.setup.discovers {
+            return (id < self.sentinels.len()).then_some(id);
+        }
+        let address = sentinel(id);
+        self.view.addresses().find(|(_, known)| **known == address).map(|(id, _)| id)
+    }
+
+    /// True if the client knows this Sentinel, and gets its replies.
+    pub(super) fn hears(&self, id: usize) -> bool {
+        self.sentinels[id].answers() && self.id_in_view(id).is_some()
+    }
+
     /// Publishes an event within `max` ms, sometimes twice.
     pub(super) fn publish(&mut self, id: usize, max: Millis, event: &SentinelEvent) {
         let sentinel = &self.sentinels[id];
@@ -66,9 +84,18 @@ impl World<'_> {
     }
 
     pub(super) fn poll_sentinels(&mut self) {
-        for id in (0..3).filter(|_| self.setup.has_sentinels).collect::<Vec<_>>() {
+        if !self.setup.has_sentinels {
+            return;
+        }
+        for id in FOREIGN_PEERS {
+            if self.id_in_view(id).is_some() {
+                self.schedule_at(self.now + self.setup.latency, reports(id, refused()));
+            }
+        }
+
+        for id in 0..3 {
             let sentinel = &self.sentinels[id];
-            if sentinel.answers() {
+            if self.hears(id) {
                 let delay = self.setup.latency + self.rng.below(20);
                 self.reports_of(id).into_iter().for_each(|report| self.reply(id, delay, report));
                 continue;
@@ -129,7 +156,8 @@ impl World<'_> {
         answer.nodes.extend(it.known.iter().filter(is_replica).map(|&index| node(index)));
 
         let up = (polls == 0).then(|| known_as(it.run_id.to_string()).into());
+        let round_trip = (polls == 0).then_some(PeerReport::RoundTrip(2 * self.setup.latency));
         let directory = polls.is_multiple_of(POLLS_PER_LISTING).then(directory);
-        [up, directory, Some(answer.into())].into_iter().flatten().collect()
+        [up, round_trip, directory, Some(answer.into())].into_iter().flatten().collect()
     }
 }

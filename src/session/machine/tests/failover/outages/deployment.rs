@@ -13,17 +13,8 @@ use crate::time::Millis;
 const HELLO_INTERVAL_MS: Millis = 2_000;
 /// They wait this long before they correct the role of a node.
 const CORRECTION_DELAY_MS: Millis = 8_000;
-
-#[derive(Debug, Clone, Copy)]
-pub struct Timeouts {
-    pub down_after: Millis,
-    failover: Millis,
-}
-
-impl Timeouts {
-    pub const DEFAULTS: Self = Self { down_after: 30_000, failover: 180_000 };
-    pub const OF_SETUP: Self = Self { down_after: 3_000, failover: 20_000 };
-}
+/// The writes of this time before a master fails do not reach its replicas.
+const MAX_LAG_MS: Millis = 2_000;
 
 #[derive(Debug, Clone, Copy)]
 pub struct Failover {
@@ -79,7 +70,7 @@ impl Schedule<'_> {
         }
 
         let now = self.world.now;
-        let is_down = now >= *self.down_since.get_or_insert(now) + self.timeouts.down_after;
+        let is_down = now >= *self.down_since.get_or_insert(now) + self.world.setup.down_after;
         if is_down && now >= self.next_election {
             self.world.publish(leader, 5, &Down);
             self.start_failover(leader);
@@ -160,12 +151,21 @@ impl Schedule<'_> {
         if replicas.is_empty() || world.role(from) != Role::Master {
             world.publish(leader, 1, &Selecting);
             world.publish(leader, 100, &Aborted);
-            self.next_election = world.now + 2 * self.timeouts.failover;
+            self.next_election = world.now + 2 * self.failover_timeout;
         } else {
             let to = replicas[world.rng.index(replicas.len())];
             world.sentinels[leader].is_leading = true;
             self.failover = Some(Failover { leader, from, to, started: world.now });
         }
+    }
+
+    /// For how long this replica has received nothing. It may lack the last writes of a master that has failed.
+    fn lag_of(&self, index: usize) -> Millis {
+        if self.is_master(self.master) {
+            return 0;
+        }
+        let in_sync_at = self.world.nodes[index].copied.max(self.promoted_at);
+        self.world.now.saturating_sub(in_sync_at.max(self.master_up_at - MAX_LAG_MS))
     }
 
     /// Runs every 100 ms during a failover.
@@ -176,7 +176,7 @@ impl Schedule<'_> {
             200 => Selected(node(to)),
             300 => {
                 self.continue_from(from);
-                self.world.promote(to, 0);
+                self.world.promote(to, self.lag_of(to));
                 (self.master, self.promoted_at) = (to, self.world.now);
                 Promoting(node(to))
             }

@@ -1,5 +1,6 @@
 //! The faults of a schedule. None begins or ends during the two seconds of a failover, which `promotion.rs` covers.
 
+use super::super::sentinels::FOREIGN_PEERS;
 use super::super::{FOREIGN, Process};
 use super::{FAULTS_UNTIL, Schedule};
 use crate::time::Millis;
@@ -201,6 +202,6 @@ impl Schedule<'_> {
             world.sentinels.iter_mut().for_each(|other| other.peers.retain(|peer| peer.0 != id));
         }
         world.sentinels[id].epoch = world.rng.below(20);
-        world.sentinels[id].peers = vec![(8, 1_000_008), (9, 1_000_009)];
+        world.sentinels[id].peers = FOREIGN_PEERS.map(|id| (id, 1_000_000 + id)).into();
     }
 }

@@ -2,19 +2,24 @@
 //!
 //! The deployment is a single Redis, or has Sentinels that react as real ones do ([`deployment`]), with Redis' defaults
 //! or with the settings that `redis-native setup` writes. The clock jumps from one event to the next. Beside the checks
-//! of the data, the client must make [`progress`].
+//! of the data, the client must make [`progress`] and keep its [`deadlines`]. With `-- --nocapture`, the test prints how
+//! often each property applied ([`coverage`]).
 
+mod coverage;
+mod deadlines;
 mod deployment;
 mod faults;
 mod progress;
 
 use super::{Setup, World, play_seeds};
 use crate::config::DeadlineTable;
-use crate::tests::support::{Rng, node};
+use crate::tests::support::{Rng, node, seeds};
 use crate::time::Millis;
-use deployment::{Failover, Timeouts};
+use coverage::Coverage;
+use deadlines::Deadlines;
+use deployment::Failover;
 use faults::Fault;
-use progress::Progress;
+use progress::{Exemption, Progress};
 use tokio::runtime::Runtime;
 
 const SEEDS: u64 = 10;
@@ -27,10 +32,13 @@ const WRITE_INTERVAL_MS: Millis = 2_000;
 
 struct Schedule<'a> {
     world: World<'a>,
-    timeouts: Timeouts,
+    /// Sentinel's `failover-timeout`.
+    failover_timeout: Millis,
     /// The node that was last promoted, or chosen by the operator.
     master: usize,
     promoted_at: Millis,
+    /// When it last worked.
+    master_up_at: Millis,
     /// Outdated Sentinels have led the deployment or the client back to a former master. The count of lost writes can
     /// then be too low, because the client does not know how all masters are related.
     has_gone_back: bool,
@@ -48,17 +56,19 @@ struct Schedule<'a> {
     next_fault: Millis,
     next_write: Millis,
     progress: Progress,
+    deadlines: Deadlines,
+    coverage: &'a mut Coverage,
 }
 
 impl<'a> Schedule<'a> {
-    fn new(seed: u64, runtime: &'a Runtime) -> Self {
+    fn new(seed: u64, runtime: &'a Runtime, coverage: &'a mut Coverage) -> Self {
         let mut rng = Rng::new(seed);
         let has_sentinels = rng.below(8) > 0;
         let has_defaults = rng.below(2) == 0;
-        let timeouts = if has_defaults { Timeouts::DEFAULTS } else { Timeouts::OF_SETUP };
         let setup = Setup {
             has_sentinels,
-            down_after: timeouts.down_after,
+            discovers: seed % 3 == 1,
+            down_after: if has_defaults { 30_000 } else { 3_000 },
             needs_replica: has_sentinels && rng.below(2) == 0,
             sync_delay: if has_defaults { 5_000 } else { 1_000 },
             latency: [0, 0, 5, 50][rng.index(4)],
@@ -69,9 +79,10 @@ impl<'a> Schedule<'a> {
         Self {
             max_gap: [60_000, 200_000, 600_000][rng.index(3)],
             world: World::new(rng, setup, runtime),
-            timeouts,
+            failover_timeout: if has_defaults { 180_000 } else { 20_000 },
             master: 0,
             promoted_at: 0,
+            master_up_at: 0,
             has_gone_back: false,
             failover: None,
             down_since: None,
@@ -82,6 +93,8 @@ impl<'a> Schedule<'a> {
             next_fault: 5_000,
             next_write: 0,
             progress: Progress::default(),
+            deadlines: Deadlines::default(),
+            coverage,
         }
     }
 
@@ -104,6 +117,13 @@ impl<'a> Schedule<'a> {
         }
 
         let lost = self.world.check_data(self.master, |_| true)?;
+        if self.world.setup.has_sentinels {
+            self.coverage.counts_lost.add(1, !self.has_gone_back);
+            self.coverage.has_lost.add(1, !self.has_gone_back && lost > 0);
+            let has_used = |exemption| self.progress.used_exemptions.contains(&exemption);
+            self.coverage.had_no_master.add(1, has_used(Exemption::HadNoMaster));
+            self.coverage.only_address.add(1, has_used(Exemption::OnlyAddress));
+        }
         if self.has_gone_back { Ok(()) } else { self.world.check_count(lost) }
     }
 
@@ -113,9 +133,15 @@ impl<'a> Schedule<'a> {
         let next_step = (self.world.now / step + 1) * step;
         let now =
             self.world.next_event().min(next_step).min(self.next_write.max(self.world.now + 1));
-        self.progress.pass_time(&self.world, now);
+        self.deadlines.pass_time(&self.world, now, self.coverage);
+        if !self.faults.is_empty() {
+            self.progress.count_time(&self.world, now - self.world.now, self.coverage);
+        }
         self.world.move_clock_to(now);
 
+        if self.world.nodes[self.master].is_up() {
+            self.master_up_at = now;
+        }
         if now == next_step {
             self.continue_failover();
         }
@@ -136,7 +162,9 @@ impl<'a> Schedule<'a> {
         self.has_gone_back |= connection
             .is_some_and(|it| it.since > self.promoted_at && it.node != node(self.master));
 
-        self.progress.check(&self.world, self.failover.is_some())?;
+        self.deadlines.check(&self.world, self.coverage)?;
+        let master = self.failover.is_none().then_some(self.master);
+        self.progress.check(&self.world, master, self.deadlines.oldest())?;
         for id in std::mem::take(&mut self.world.settled) {
             self.world.overwrite(id, self.master);
         }
@@ -148,8 +176,9 @@ impl<'a> Schedule<'a> {
 #[expect(clippy::print_stdout, reason = "a long run reports how much it has covered")]
 fn the_client_makes_progress_through_hours_of_faults() {
     let mut simulated = 0;
+    let mut coverage = Coverage::default();
     play_seeds(SEEDS, &[], |seed, runtime| {
-        let mut schedule = Schedule::new(seed, runtime);
+        let mut schedule = Schedule::new(seed, runtime, &mut coverage);
         let result = schedule.play();
         simulated += schedule.world.now;
         result.map_err(|why| {
@@ -157,5 +186,6 @@ fn the_client_makes_progress_through_hours_of_faults() {
             format!("{why} (at {} ms, during {faults:?})", world.now)
         })
     });
-    println!("{} simulated hours", simulated / HOUR);
+    print!("The seeds {:?} cover {} hours.\n{coverage}", seeds(SEEDS), simulated / HOUR);
+    coverage.check_exemptions();
 }

@@ -1,36 +1,36 @@
 //! The two properties of progress.
 //!
-//! 1. While the client's master accepts writes and no other node of the deployment has become a master, its writes go
-//!    there, and wait at most a few seconds.
-//! 2. A write that was never sent fails only after the time that the table of deadlines gives for a state that it went
-//!    through.
+//! 1. The client stays. While its master accepts writes and no other node of the deployment has become a master, its
+//!    writes go there, and wait at most a few seconds.
+//! 2. The client follows. While all Sentinels answer and report the real master, and that accepts writes, no write
+//!    waits for more than a few seconds.
+//!
+//! The first has two exemptions, which are counted ([`Exemption`]).
 
+use super::super::sentinels::Sentinel;
 use super::super::{FOREIGN, World};
+use super::coverage::Coverage;
 use crate::connection::Role;
-use crate::dispatcher::Outage;
+use crate::tests::support::node;
 use crate::time::Millis;
-use std::collections::BTreeMap;
 
 /// This covers the longest delay between two attempts to connect, and a hold for `holdLimit`.
 const MAX_WAIT_MS: Millis = 5_000;
-/// While the known Sentinels are silent, a new one that reports none of their nodes counts after this time.
+/// While the known Sentinels are silent, a new one at a configured address counts after this time, even if it reports
+/// none of their nodes.
 const NEW_SENTINEL_WAIT_MS: Millis = 10_000;
-/// The client notices a change of state within this time.
-const TOLERANCE_MS: Millis = 300;
+/// The client notices within this time that a Sentinel has restarted.
+const RESTART_MS: Millis = 1_000;
 
-/// For how long the client has been in each state of the table.
-#[derive(Debug, Clone, Copy, Default)]
-struct TimeInStates {
-    rejected: Millis,
-    silent: Millis,
-}
-
-/// A write that is not settled yet.
-#[derive(Debug)]
-struct Pending {
-    at_submission: TimeInStates,
-    /// When it first waited behind a refusal.
-    refused_at: Option<Millis>,
+/// Why the client trusts a Sentinel of another deployment, and may leave a working master for the one that it reports.
+/// In both cases, the client sees the same as in a deliberate move to a new deployment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Exemption {
+    /// The client had no master at that moment, but has reconnected to its own since (seed 4473).
+    HadNoMaster,
+    /// The stranger has the only configured address, and no discovered Sentinel reported the client's master: they were
+    /// gone (seed 55), or reported an unreachable node (seed 289).
+    OnlyAddress,
 }
 
 #[derive(Debug, Default)]
@@ -39,36 +39,37 @@ pub struct Progress {
     own: usize,
     /// The last connection has led to another deployment.
     has_left: bool,
-    /// Since when the first property has applied.
+    /// The client trusts a Sentinel of another deployment, and this exemption applied when it began to.
+    trusts_stranger: bool,
+    exemption: Option<Exemption>,
+    /// The exemptions under which the client has left a working master.
+    pub used_exemptions: Vec<Exemption>,
+    /// Since when each property has applied.
     accepting_since: Option<Millis>,
-    total: TimeInStates,
-    pending: BTreeMap<u32, Pending>,
-    seen: usize,
+    agreed_since: Option<Millis>,
 }
 
 impl Progress {
-    /// Counts the time until `now` towards the present state.
-    pub fn pass_time(&mut self, world: &World, now: Millis) {
-        if world.awaits_master() {
-            let time = now - world.now;
-            let deadlines = world.setup.deadlines;
-            let is_short =
-                world.outage == Outage::Rejected || deadlines.silent == deadlines.rejected;
-            *(if is_short { &mut self.total.rejected } else { &mut self.total.silent }) += time;
+    /// Counts some time with a fault.
+    pub fn count_time(&self, world: &World, time: Millis, coverage: &mut Coverage) {
+        coverage.stays.add(time, self.accepting_since.is_some());
+        if world.setup.has_sentinels {
+            coverage.follows.add(time, self.agreed_since.is_some());
         }
     }
 
-    /// Runs after each event.
-    pub fn check(&mut self, world: &World, is_failing_over: bool) -> Result<(), String> {
-        for id in self.seen..world.writes.len() {
-            let pending = Pending { at_submission: self.total, refused_at: None };
-            self.pending.insert(u32::try_from(id).unwrap(), pending);
-        }
-        self.seen = world.writes.len();
-
-        if world.peer.as_ref().is_some_and(|peer| peer.is_refusing) {
-            let new = self.pending.values_mut().rev().take_while(|it| it.refused_at.is_none());
-            new.for_each(|pending| pending.refused_at = Some(world.now));
+    /// Runs after each event. `master` is the real master, or `None` during a failover. `oldest` is the oldest write
+    /// that is not settled yet.
+    pub fn check(
+        &mut self,
+        world: &World,
+        master: Option<usize>,
+        oldest: Option<u32>,
+    ) -> Result<(), String> {
+        if let Some(is_foreign) = world.view.named().map(|it| *it == node(FOREIGN))
+            && std::mem::replace(&mut self.trusts_stranger, is_foreign) != is_foreign
+        {
+            self.exemption = self.find_exemption(world).filter(|_| is_foreign);
         }
 
         if let Some(peer) = &world.peer {
@@ -77,32 +78,51 @@ impl Progress {
             if !self.has_left {
                 self.own = peer.index;
             } else if !had_left && has_accepted {
-                return Err(format!("has left node {} for another deployment", self.own));
+                let error = || format!("has left node {} for another deployment", self.own);
+                self.used_exemptions.push(self.exemption.ok_or_else(error)?);
             }
         }
-        let applies = !is_failing_over && self.is_master_accepting(world);
-        self.accepting_since = self.accepting_since.or(Some(world.now)).filter(|_| applies);
+
+        let must_stay = master.is_some() && self.is_master_accepting(world);
+        self.accepting_since = self.accepting_since.or(Some(world.now)).filter(|_| must_stay);
+        let must_follow = !self.has_left && master.is_some_and(|it| is_agreed(world, it));
+        self.agreed_since = self.agreed_since.or(Some(world.now)).filter(|_| must_follow);
 
         for &id in &world.settled {
-            let pending = self.pending.remove(&id).unwrap();
             self.check_destination(world, id)?;
-            self.check_failure(world, id, &pending)?;
         }
-        self.check_wait(world)
+        oldest.map_or(Ok(()), |id| self.check_wait(world, id))
+    }
+
+    fn find_exemption(&self, world: &World) -> Option<Exemption> {
+        let reports_own = |it: &Sentinel| {
+            it.master == self.own && it.polls.is_some() && world.now >= it.connected_at + RESTART_MS
+        };
+        if self.accepting_since.is_none() {
+            Some(Exemption::HadNoMaster)
+        } else {
+            (world.setup.discovers && !world.sentinels.iter().any(reports_own))
+                .then_some(Exemption::OnlyAddress)
+        }
     }
 
     fn is_master_accepting(&self, world: &World) -> bool {
         let is_master = |index: usize| world.role(index) == Role::Master;
         let is_only_master = (0..FOREIGN).all(|index| is_master(index) == (index == self.own));
-        let accepts = world.nodes[self.own].answers() && world.refusal(self.own).is_none();
 
         // Without a connection or a Sentinel, the client cannot know that no failover has happened. If it has gone to
-        // another deployment while its own was unusable, it needs the same agreement to return as to leave any master.
-        let mut sentinels = world.sentinels.iter().filter(|it| it.answers() && !it.is_foreign());
+        // another deployment while its own was unusable, it needs the same agreement to return as to leave any master,
+        // and that must include most of the configured Sentinels.
+        let heard = (0..3).filter(|&id| world.hears(id)).map(|id| &world.sentinels[id]);
+        let mut sentinels = heard.filter(|it| !it.is_foreign());
         let count = sentinels.clone().count();
+        let has_address =
+            !world.setup.discovers || (world.hears(0) && !world.sentinels[0].is_foreign());
         let can_know = match world.peer {
             _ if !world.setup.has_sentinels => true,
-            _ if self.has_left => count >= 2 && sentinels.clone().all(|it| it.master == self.own),
+            _ if self.has_left => {
+                has_address && count >= 2 && sentinels.clone().all(|it| it.master == self.own)
+            }
             Some(_) => true,
             None => (0..3).any(|id| can_guide(world, id)),
         };
@@ -110,17 +130,17 @@ impl Progress {
         // A higher epoch holds writes, even if it is only higher than that of Sentinels which have lost theirs.
         let epoch = world.machine.trust.epoch();
         let is_superseded = sentinels.any(|it| it.master != self.own && it.epoch > epoch);
-        is_only_master && accepts && can_know && !is_superseded
+        is_only_master && accepts_writes(world, self.own) && can_know && !is_superseded
     }
 
-    fn check_wait(&self, world: &World) -> Result<(), String> {
-        let (Some(since), Some(&oldest)) = (self.accepting_since, self.pending.keys().next())
-        else {
-            return Ok(());
-        };
-        let waited = world.now - since.max(world.writes[oldest as usize].submitted);
-        if waited > MAX_WAIT_MS {
-            return Err(format!("{oldest} waits although node {} accepts writes", self.own));
+    fn check_wait(&self, world: &World, id: u32) -> Result<(), String> {
+        let submitted = world.writes[id as usize].submitted;
+        let is_late = |since: Millis| world.now > since.max(submitted) + MAX_WAIT_MS;
+        if self.accepting_since.is_some_and(is_late) {
+            return Err(format!("{id} waits although node {} accepts writes", self.own));
+        }
+        if self.agreed_since.is_some_and(is_late) {
+            return Err(format!("{id} waits although the Sentinels' master accepts writes"));
         }
         Ok(())
     }
@@ -133,30 +153,24 @@ impl Progress {
         }
         Ok(())
     }
+}
 
-    fn check_failure(&self, world: &World, id: u32, pending: &Pending) -> Result<(), String> {
-        let write = world.writes[id as usize];
-        if write.was_sent {
-            return Ok(());
-        }
+fn accepts_writes(world: &World, index: usize) -> bool {
+    world.nodes[index].answers() && world.refusal(index).is_none()
+}
 
-        let deadlines = world.setup.deadlines;
-        let times = [
-            (pending.refused_at.map_or(0, |at| world.now - at), deadlines.refused),
-            (self.total.rejected - pending.at_submission.rejected, deadlines.rejected),
-            (self.total.silent - pending.at_submission.silent, deadlines.silent),
-            (world.now - write.submitted, deadlines.connected),
-        ];
-        if times.iter().all(|(time, limit)| time + TOLERANCE_MS < *limit) {
-            return Err(format!("{id} has failed unsent before any limit: {times:?}"));
-        }
-        Ok(())
-    }
+/// True if all Sentinels answer and report this node, and it accepts writes.
+fn is_agreed(world: &World, master: usize) -> bool {
+    world.setup.has_sentinels
+        && world.sentinels.iter().all(|it| it.answers() && it.master == master)
+        && accepts_writes(world, master)
 }
 
 /// True if a client without a connection can rely on this Sentinel.
 fn can_guide(world: &World, id: usize) -> bool {
     let sentinel = &world.sentinels[id];
-    let has_waited = world.now >= sentinel.connected_at + NEW_SENTINEL_WAIT_MS;
-    sentinel.answers() && !sentinel.is_foreign() && (has_waited || !world.view.is_foreign(id))
+    let is_configured = id == 0 || !world.setup.discovers;
+    let has_waited = is_configured && world.now >= sentinel.connected_at + NEW_SENTINEL_WAIT_MS;
+    let is_trusted = |known| has_waited || !world.view.is_foreign(known);
+    sentinel.answers() && !sentinel.is_foreign() && world.id_in_view(id).is_some_and(is_trusted)
 }

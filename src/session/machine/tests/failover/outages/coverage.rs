@@ -1,0 +1,77 @@
+//! Counts how often each property applies, because a property that never applies cannot fail.
+
+use std::fmt::{self, Display, Formatter};
+
+/// A part of some time, or of some number of cases.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Share {
+    pub part: u64,
+    pub whole: u64,
+}
+
+impl Share {
+    pub fn add(&mut self, amount: u64, is_part: bool) {
+        self.part += amount * u64::from(is_part);
+        self.whole += amount;
+    }
+
+    fn percent(self) -> u64 {
+        self.part * 100 / self.whole.max(1)
+    }
+}
+
+/// The totals of all seeds of a run.
+#[derive(Debug, Default)]
+pub struct Coverage {
+    /// Of the time with a fault.
+    pub stays: Share,
+    /// Of the time with a fault in a deployment with Sentinels.
+    pub follows: Share,
+    /// Of the time in which the client has no master.
+    pub known_limit: Share,
+    /// Of the seeds with Sentinels.
+    pub counts_lost: Share,
+    pub has_lost: Share,
+    pub had_no_master: Share,
+    pub only_address: Share,
+    /// Of the failed writes.
+    pub maybe_executed: Share,
+    pub overtaken: Share,
+}
+
+impl Coverage {
+    /// Fails if an exemption is used more often than its cause explains.
+    pub fn check_exemptions(&self) {
+        let ceilings =
+            [(self.had_no_master, 200), (self.only_address, 30), (self.overtaken, 10_000)];
+        for (share, one_in) in ceilings {
+            assert!(share.part <= 2 + share.whole / one_in, "an exemption is used too often");
+        }
+    }
+}
+
+impl Display for Coverage {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let times = [
+            (self.stays, "the time with a fault, the client must stay with its master"),
+            (self.follows, "the time with a fault and Sentinels, it must use their master"),
+            (self.known_limit, "the time without a master, only one deadline is right"),
+        ];
+        for (share, what) in times {
+            writeln!(f, "During {} % of {what}.", share.percent())?;
+        }
+
+        let cases = [
+            (self.counts_lost, "seeds with Sentinels check the count of lost writes"),
+            (self.has_lost, "seeds with Sentinels check it and have lost a write"),
+            (self.had_no_master, "seeds with Sentinels may follow a stranger after an outage"),
+            (self.only_address, "seeds with Sentinels may follow one at the only address"),
+            (self.maybe_executed, "failed writes need no deadline, because they may have run"),
+            (self.overtaken, "failed writes need none, because a later write was in flight"),
+        ];
+        for (share, what) in cases {
+            writeln!(f, "{} of {} {what} ({} %).", share.part, share.whole, share.percent())?;
+        }
+        Ok(())
+    }
+}
