@@ -219,7 +219,6 @@ jobs:
           - npm run order
           - npm run combinations
           - npm run verdicts
-          - env SEED=0..3000 cargo test --release --no-default-features --lib tests::failover
           - npm run soak -- --minutes 10
           - npm run leaks
           - npm run panics
@@ -243,6 +242,23 @@ jobs:
       - env:
           CHECK: ${{ matrix.check }}
         run: $CHECK
+
+  simulation:
+    name: the simulated failovers and outages, with new seeds
+    permissions:
+      contents: read
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - name: Run 3,000 seeds that depend on the date
+        run: |
+          day=$(( $(date +%s) / 86400 ))
+          export SEED="$(( day * 3000 ))..$(( (day + 1) * 3000 ))"
+          echo "SEED=$SEED"
+          cargo test --release --no-default-features --lib tests::failover -- --nocapture
 
   supply-chain:
     name: advisories, licences, sources
