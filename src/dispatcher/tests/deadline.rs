@@ -3,7 +3,9 @@
 use super::harness::{Harness, INCR, READ};
 use crate::config::{Config, DeadlineTable, Endpoint, QueueLimits};
 use crate::dispatcher::{Batch, Directive, Dispatcher, Flags, Gate, Outage, Request, Settings};
+use crate::error::Error;
 use crate::resp::Tape;
+use crate::tests::support::refused;
 
 const DEADLINE: u64 = 15_000;
 
@@ -34,6 +36,20 @@ fn waits(connected: u64, other: u64) -> u64 {
     let (refused, rejected, silent, no_sentinel) = (DEADLINE, other, other, other);
     let deadlines = DeadlineTable { refused, connected, rejected, silent, no_sentinel };
     rejected_at(QueueLimits { deadlines, ..QueueLimits::NONE }, &[]).expect("an end")
+}
+
+#[test]
+fn the_error_of_an_attempt_decides_the_kind_of_an_outage() {
+    for (error, kind) in [
+        (Error::timed_out("connecting"), Outage::Silent),
+        (Error::from_reply("LOADING Redis is loading the dataset in memory"), Outage::Silent),
+        (refused(), Outage::Rejected),
+        (Error::wrong_role("it is a replica"), Outage::Rejected),
+        (Error::sentinels_unreachable("none answers"), Outage::NoSentinel),
+        (Error::master_unknown("none knows it"), Outage::NoSentinel),
+    ] {
+        assert_eq!(Outage::of(&error), kind, "{error}");
+    }
 }
 
 #[test]

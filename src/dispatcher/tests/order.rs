@@ -271,9 +271,11 @@ fn a_refused_request_waits_for_the_next_trial_even_if_it_was_declared_as_a_read(
 fn a_decided_transaction_is_sent_while_a_later_one_is_still_undecided() {
     let undecided = SET | Flags::TRANSACTION | Flags::UNDECIDED;
     let mut harness = Harness::standalone();
+    harness.submit(&[("set other v", SET)]);
     harness.submit(&[("multi; set a 1; exec", undecided), ("multi; set b 1; exec", undecided)]);
-    assert_eq!(harness.sent(), "");
+    assert_eq!(harness.sent(), "set other v");
 
-    harness.client.decide(0, true);
+    // The write in flight does not delay the transaction.
+    harness.client.decide(1, true);
     assert_eq!(harness.sent(), "multi; set a 1; exec");
 }

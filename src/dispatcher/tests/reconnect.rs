@@ -35,6 +35,8 @@ fn a_socket_is_not_kept_if_it_could_deliver_a_write_that_has_failed() {
         harness.update(|dispatcher, tape| {
             assert_eq!(dispatcher.keep_socket("lost", tape), is_kept, "{flags:?}");
         });
+        harness.tick(0);
+        assert_eq!(harness.settled(), "", "the write still waits for its outcome");
     }
 }
 
@@ -145,14 +147,17 @@ fn a_waiting_transaction_ends_as_a_conflict_when_its_watch_is_lost() {
 }
 
 #[test]
-fn a_new_connection_selects_the_current_database_first() {
+fn a_new_connection_selects_the_current_database_and_loads_the_scripts_first() {
     let mut harness = Harness::standalone();
-    harness.submit(&[("select 3", READ | Flags::SELECT)]);
-    harness.reply("+OK\r\n");
+    harness.submit(&[
+        ("script load s", READ | Flags::LOADS_SCRIPT),
+        ("select 3", READ | Flags::SELECT),
+    ]);
+    harness.reply("+sha\r\n+OK\r\n");
     harness.submit(&[("get k", READ)]);
     harness.connect(0, "process", "role:master");
-    assert_eq!(harness.sent(), "select 3");
-    harness.reply("+OK\r\n");
+    assert_eq!(harness.sent(), "select 3; script load s");
+    harness.reply("+OK\r\n+sha\r\n");
     assert_eq!(harness.sent(), "get k");
 }
 
@@ -200,6 +205,16 @@ fn old_writes_count_as_lost_if_the_node_has_restarted_or_was_never_a_replica() {
         harness.connect(node, process, info);
         assert_eq!(harness.lost(), lost, "{node} {process} {info}");
     }
+
+    // The clock of an auxiliary connection starts later, but its first write is not old.
+    let mut main = with_old_write();
+    let mut auxiliary = Harness::following();
+    auxiliary.client.dispatcher().make_auxiliary_of(&main.client.dispatcher(), 120_000);
+    auxiliary.connect(0, "process", &master(130));
+    auxiliary.submit(&[("set k v", SET)]);
+    auxiliary.reply(&format!("+OK\r\n{}", bulk(&master(160))));
+    main.connect(1, "other", &unrelated);
+    assert_eq!(main.lost(), 1);
 }
 
 #[test]
@@ -211,12 +226,19 @@ fn the_main_connection_counts_the_writes_of_open_and_closed_auxiliary_ones() {
         auxiliary.connect(0, "process", &master(100));
         auxiliary.submit(&[("incr n", INCR)]);
         auxiliary.reply(&format!(":1\r\n{}", bulk(&master(130))));
+
+        // This write gets no probe. One on the main connection may have run before it.
+        auxiliary.submit(&[("set k v", SET)]);
+        auxiliary.reply("+OK\r\n");
+        main.submit(&[("incr m", INCR)]);
+        main.reply(&format!(":1\r\n{}", bulk(&master(140))));
+
         if is_closed {
             auxiliary.client.close();
         }
-        main.connect(1, "other", &promoted(100));
+        main.connect(1, "other", &promoted(140));
         assert_eq!(main.lost(), 1);
-        auxiliary.connect(1, "other", &promoted(100));
+        auxiliary.connect(1, "other", &promoted(140));
         assert_eq!(main.lost(), 1);
     }
 }

@@ -22,7 +22,9 @@ fn without_a_watch_a_lost_connection_does_not_matter() {
     watch.invalidate(0);
     assert_eq!(admit(&mut watch, Flags::TRANSACTION), (true, false));
     admit(&mut watch, Flags::WATCH);
+    assert!(watch.is_active(), "the client must not replace this connection needlessly");
     admit(&mut watch, Flags::UNWATCH);
+    assert!(!watch.is_active());
     watch.invalidate(0);
     assert_eq!(admit(&mut watch, Flags::TRANSACTION), (true, false));
 }

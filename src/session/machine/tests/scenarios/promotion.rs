@@ -3,6 +3,7 @@
 use super::{Harness, node, reporting};
 use crate::client::Input;
 use crate::connection::Role;
+use crate::dispatcher::FailoverStatus;
 use crate::outbox::{Notice, Step};
 use crate::sentinel::{Answer, SentinelEvent};
 use crate::session::actions::Action;
@@ -104,11 +105,13 @@ fn late_events_do_not_start_another_report() {
 fn announced_mode_neither_holds_nor_follows_early() {
     let mut harness = Harness::with(|policy| policy.follows_early = false);
     harness.input(Input::Connect);
-    harness.answer(0, reporting(1, 5));
+    harness.all_answer(&reporting(1, 5));
     harness.finds(1, Role::Master);
     harness.event(1, SentinelEvent::Selecting);
     harness.event(1, SentinelEvent::Selected(node(2)));
     assert!(harness.dialled(2).is_none());
+    // The next master will decide about the writes in flight, if the connection is lost now.
+    assert_eq!(harness.machine.status, FailoverStatus::Promoting);
     assert!(!harness.holds());
     harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
     assert!(harness.dialled(2).is_some());

@@ -61,6 +61,16 @@ fn delays_grow_and_waiting_commands_are_rejected_after_max_retries() {
 }
 
 #[test]
+fn the_delay_between_attempts_grows_to_two_seconds_at_most() {
+    let mut harness = Harness::connecting(OWN);
+    for attempt in 1..=50 {
+        let delay = harness.fail();
+        assert_eq!(delay, (attempt * 50).min(2_000));
+        harness.wait(delay);
+    }
+}
+
+#[test]
 fn a_server_that_closes_every_connection_at_once_is_tried_less_and_less_often() {
     let mut harness = Harness::connecting(OWN);
     for delay in [0, 0, 0, 50, 100, 150, 200, 250] {
