@@ -1,18 +1,22 @@
 //! What the client sees of the simulated Sentinels. The schedules decide what they report.
 
 use super::{FOREIGN, Process, World};
+use crate::address::Address;
 use crate::error::Error;
 use crate::sentinel::{
     Answer, Leading, Listed, MasterState, PeerReport, SentinelEvent, SentinelId,
 };
 use crate::tests::support::{known_as, node, refused, reporting, reports, sentinel};
 use crate::time::Millis;
+use std::sync::LazyLock;
 
 /// The client passes over a silent Sentinel after this time.
 const REPLY_TIMEOUT_MS: Millis = 400;
 const POLLS_PER_LISTING: u64 = 10;
 /// The Sentinels that one of another deployment lists. They refuse the client's connections.
 pub const FOREIGN_PEERS: [usize; 2] = [8, 9];
+/// The addresses are looked up at each event, so they are formatted only once.
+static ADDRESSES: LazyLock<[Address; 10]> = LazyLock::new(|| std::array::from_fn(sentinel));
 /// A master counts as lost this long after `down-after-milliseconds`.
 const LOST_AFTER_MS: Millis = 10_000;
 
@@ -61,8 +65,7 @@ impl World<'_> {
         if !self.setup.discovers {
             return (id < self.sentinels.len()).then_some(id);
         }
-        let address = sentinel(id);
-        self.view.addresses().find(|(_, known)| **known == address).map(|(id, _)| id)
+        self.view.addresses().find(|(_, known)| **known == ADDRESSES[id]).map(|(id, _)| id)
     }
 
     /// True if the client knows this Sentinel, and gets its replies.

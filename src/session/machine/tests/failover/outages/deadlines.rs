@@ -15,8 +15,8 @@ use std::collections::BTreeMap;
 const TOLERANCE_MS: Millis = 300;
 /// A write may fail this much too late, because its first refusal can follow a hold for `holdLimit`.
 const MAX_DELAY_MS: Millis = 4_000;
-/// The client learns the new kind of an outage when an attempt has timed out, and the next one has failed.
-const NOTICE_MS: Millis = 15_000;
+/// The client learns the new kind of an outage at the latest when two attempts in a row have timed out.
+const NOTICE_MS: Millis = 25_000;
 const KINDS: [Outage; 3] = [Outage::Silent, Outage::Rejected, Outage::NoSentinel];
 
 /// For how long each limit may have applied.
