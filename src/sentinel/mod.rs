@@ -11,6 +11,8 @@ mod view;
 pub use event::SentinelEvent;
 pub use group::{SentinelUpdate, Subscription};
 pub use peer::{Access, PeerReport};
+#[cfg(test)]
+pub use query::FAILOVER_MS;
 pub use query::{Answer, Leading, Listed, MasterState};
 pub use view::{SentinelStatus, View};
 

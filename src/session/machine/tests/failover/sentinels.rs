@@ -4,7 +4,7 @@ use super::{FOREIGN, Process, World};
 use crate::address::Address;
 use crate::error::Error;
 use crate::sentinel::{
-    Answer, Leading, Listed, MasterState, PeerReport, SentinelEvent, SentinelId,
+    Answer, FAILOVER_MS, Leading, Listed, MasterState, PeerReport, SentinelEvent, SentinelId,
 };
 use crate::tests::support::{known_as, node, refused, reporting, reports, sentinel};
 use crate::time::Millis;
@@ -17,8 +17,6 @@ const POLLS_PER_LISTING: u64 = 10;
 pub const FOREIGN_PEERS: [usize; 2] = [8, 9];
 /// The addresses are looked up at each event, so they are formatted only once.
 static ADDRESSES: LazyLock<[Address; 10]> = LazyLock::new(|| std::array::from_fn(sentinel));
-/// A master counts as lost this long after `down-after-milliseconds`.
-const LOST_AFTER_MS: Millis = 10_000;
 
 #[derive(Debug, Default)]
 pub struct Sentinel {
@@ -125,7 +123,7 @@ impl World<'_> {
         if self.nodes[sentinel.master].is_up() {
             sentinel.reached_master_at = self.now;
             MasterState::Working
-        } else if self.now < sentinel.reached_master_at + self.setup.down_after + LOST_AFTER_MS {
+        } else if self.now < sentinel.reached_master_at + self.setup.down_after + FAILOVER_MS {
             MasterState::Failing
         } else {
             MasterState::Lost
