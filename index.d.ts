@@ -135,9 +135,9 @@ declare namespace createHelpers {
      */
     listCalls(query: string | CallQuery): Promise<Record<string, string>[]>;
     /**
-     * Removes expired calls from the set of active calls and returns their number. Only one purge runs at a
-     * time, so the helper returns undefined if another purge holds the lock. If an error occurs, the number
-     * may be too low.
+     * Removes expired calls from the set of active calls and returns their number. A purge holds a lock for
+     * at most 60 seconds, and the helper returns undefined if another purge holds that lock. If an error
+     * occurs, the number may be too low.
      */
     purgeCalls(): Promise<number | undefined>;
     /**
@@ -919,7 +919,7 @@ declare namespace createHelpers {
 
   /**
    * The numbers of commands that a failover affected. As in `CoreHealth`, a transaction counts as one
-   * command.
+   * command, and consecutive reads in a pipeline may also count as one.
    */
   export interface FailoverToll {
     /** The number of commands that were still waiting when the new connection became ready. */

@@ -249,7 +249,7 @@ function apiPage() {
     '`new Redis()`, unless the example creates its own. The examples run inside an `async` function. A comment after `console.log`',
     'shows the output. Durations are in milliseconds unless stated otherwise.',
     '',
-    'This page lists only the names of the members that work largely as in ioredis. `index.d.ts` describes them, and [compatibility](compatibility.md) compares the clients.',
+    'If a member works largely as in ioredis, this page gives only its name. `index.d.ts` describes those members, and [compatibility](compatibility.md) compares the clients.',
     '',
     ...body,
     ...otherTypes(body.join('\n'), Object.values(read).flat())
