@@ -29,6 +29,8 @@ const certificates = makeCertificates(temporaryFolder('faults-'));
 const at = ({ host, port }) => `${host}:${port}`;
 const trusting = (ca) => ({ ENABLE_JAMBONES_REDIS_TLS: '1', JAMBONES_REDIS_TLS_CA_FILE: ca });
 
+/** Without snapshots, the warning about lost data comes before any other warning. */
+const WITH_SNAPSHOTS = { args: ['save 300 1'] };
 const group = (t, options) => sentinelsFor(t, { replicas: 1, downAfter: 30_000, ...options });
 async function one(t, options) {
   const server = await redisFor(t, options);
@@ -108,7 +110,7 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
   it('a replica is loading its dataset, which does not affect the apps', {
     skip: slowly.skip || unlessLongRun
   }, async (t) => {
-    const { env, master, replicas } = await group(t);
+    const { env, master, replicas } = await group(t, WITH_SNAPSHOTS);
     await reload(replicas[0], master);
     const report = await assertBothReport(
       t,
@@ -141,8 +143,7 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
   });
 
   it('a Sentinel variable is wrong', async (t) => {
-    // Without snapshots, the warning about lost data would come before the one about the variable.
-    const { env, master, sentinels } = await group(t, { sentinelPassword: 'secret', args: ['save 300 1'] });
+    const { env, master, sentinels } = await group(t, { sentinelPassword: 'secret', ...WITH_SNAPSHOTS });
     const misspelt = `sentinal.invalid:${sentinels[0].port}`;
     const cases = {
       'a misspelt host': [
