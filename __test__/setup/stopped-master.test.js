@@ -89,7 +89,8 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
 
   it('also if the stopped server has no snapshot', { skip: noSite }, async (t) => {
     const site = await setUp(t);
-    await site.sh(`ssh ${SECOND} rm /var/lib/redis-node/dump.rdb; ${KILL}; ./servers.sh install ${SECOND}`);
+    await site.sh(`ssh ${SECOND} rm /var/lib/redis-node/dump.rdb; ${KILL}`);
+    assert.doesNotMatch(await site.sh(`./servers.sh install ${SECOND}`), /does not reply/);
     await assertKept(site);
   });
 

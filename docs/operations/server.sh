@@ -551,6 +551,11 @@ has_best_priority() {
     END { exit is_outranked || own == 0 }'
 }
 
+# Succeeds if this server's Sentinel leads no failover, and has had a reply from its master.
+reaches_master() {
+  query_own_sentinel MASTER | paste - - | awk '{ field[$1] = $2 } END { exit !(field["flags"] == "master" && field["runid"]) }'
+}
+
 # Has this server's Sentinel replace a lost master, if this node has replicated from it until then. This cannot be left to
 # an election: a Sentinel that starts late regards this node as outdated, and promotes one that has just started.
 take_over() { # HOST PORT SNAPSHOTS
@@ -575,7 +580,10 @@ take_over() { # HOST PORT SNAPSHOTS
     fi
     sleep 0.5
   done
-  if $is_requested; then echo "$(known_master | tr ' ' :) replaces the master $1:$2."; fi
+  $is_requested || return 0
+  echo "$(known_master | tr ' ' :) replaces the master $1:$2."
+  # Until then, the check of the next server would report that the old master does not reply.
+  until reaches_master || [ "$(date +%s)" -ge $deadline ]; do sleep 0.2; done
 }
 
 check_replies() { # SECONDS HOST:PORT...
