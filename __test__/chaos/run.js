@@ -35,10 +35,14 @@ const REPORT_MS = 5_000;
 /** Each Sentinel voted for itself, so the failover that was to be measured did not take place. */
 class SplitVote extends Error {}
 
-/** @param {FaultContext} context */
+/**
+ * Only the last election counts, because a fault may kill the winner of an earlier one.
+ * @param {FaultContext} context
+ */
 function throwIfSplitVote({ watch }) {
-  const seen = (/** @type {string} */ name) => watch.events.some(({ channel }) => channel === name);
-  if (seen('+try-failover') && !seen('+elected-leader'))
+  const channels = watch.events.map(({ channel }) => channel);
+  const hasNoLeader = channels.lastIndexOf('+try-failover') > channels.lastIndexOf('+elected-leader');
+  if (hasNoLeader && !channels.includes('+switch-master'))
     throw new SplitVote('the Sentinels elected no leader');
 }
 
@@ -195,4 +199,4 @@ async function runFault(fault, client, changes = {}) {
   }
 }
 
-module.exports = { APPS, SplitVote, eventsOnceReported, runFault };
+module.exports = { APPS, SplitVote, eventsOnceReported, runFault, throwIfSplitVote };

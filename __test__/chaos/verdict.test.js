@@ -3,6 +3,7 @@
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const { faultById } = require('./faults');
+const { SplitVote, throwIfSplitVote } = require('./run');
 const { judgeRun } = require('./series');
 const { missedTargets, needsAnotherRun } = require('./verdict');
 
@@ -40,6 +41,18 @@ it('one lost, duplicated or reordered write fails its row at once', () => {
     assert.equal(needsAnotherRun(planned.targets, [SLOW, bad]), false, count);
     assert.equal(missed(GOOD, GOOD, GOOD, GOOD, bad).length, 1, count);
   }
+});
+
+it('a run is discarded only if the last election had no winner, and no master was announced', () => {
+  const [TRY, ELECTED, SWITCH] = ['+try-failover', '+elected-leader', '+switch-master'];
+  const judge = (...channels) =>
+    throwIfSplitVote({ watch: { events: channels.map((channel) => ({ channel })) } });
+
+  assert.throws(() => judge(TRY, TRY, TRY), SplitVote);
+  assert.throws(() => judge(TRY, ELECTED, TRY, TRY), SplitVote);
+  judge();
+  judge(TRY, TRY, ELECTED);
+  judge(TRY, ELECTED, SWITCH, TRY);
 });
 
 it('the soak test accepts a stale read only after a loss that the fault allows', () => {
