@@ -126,9 +126,20 @@ describe('npm test', () => {
       it('good', () => {});
       it('waits', () => new Promise(() => setInterval(() => {}, 1000)));
     });`;
-    const { status, stdout } = runDriver([waits, `it('good', () => {});`], { flags: ['--timeout', '8'] });
+    const loops = `process.on('SIGTERM', () => {});
+      it('loops', () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0));`;
+    const files = [waits, loops, `it('good', () => {});`];
+    const { status, stdout } = runDriver(files, { flags: ['--timeout', '8'] });
     assert.match(stdout, /one\.test\.js: a suite > waits: no progress for 8 s/);
-    assert.deepEqual([status, stdout.trim().split('\n').at(-1)], [1, '2 passed, 1 failed, 0 skipped']);
+    assert.deepEqual([status, stdout.trim().split('\n').at(-1)], [1, '2 passed, 2 failed, 0 skipped']);
+  });
+
+  it('fails for a file that crashes, and shows its error', () => {
+    const late = `it('good', () => {}); setTimeout(() => { throw new Error('too late'); }, 100);`;
+    const { status, stdout } = runDriver([`throw new Error('at once');`, late]);
+    assert.match(stdout, /Error: at once/);
+    assert.match(stdout, /Error: too late/);
+    assert.deepEqual([status, stdout.trim().split('\n').at(-1)], [1, '1 passed, 2 failed, 0 skipped']);
   });
 
   it('stops the servers of a test whose cleanup throws', () => {

@@ -1,8 +1,9 @@
 'use strict';
 
-// A reporter for `node --test` that writes one line of JSON when a test begins, ends or has a result. The summary of
-// Node.js leaves out skipped suites and the reasons for skips, and counts a file without tests as a passed test.
+// A reporter for `node:test` that writes one line of JSON when a test begins, ends or has a result. The summary of
+// Node.js leaves out skipped suites and the reasons for skips.
 
+const { writeSync } = require('node:fs');
 const path = require('node:path');
 
 /**
@@ -12,6 +13,8 @@ const path = require('node:path');
  * @property {import('./results').Counts} [counts]
  */
 
+/** The lines go to this file descriptor, so that they do not mix with what the tests print. */
+const REPORT_FD = 3;
 /** Node.js 20 reports the tests that --test-name-pattern leaves out as skipped, with this reason. */
 const FILTERED = 'test name does not match pattern';
 const MAX_MESSAGE_LENGTH = 300;
@@ -32,7 +35,7 @@ function describeFailure({ file = '', line, details: { error } }, title) {
  * @returns {import('./results').Counts | undefined}
  */
 function countsOf({ type, data }, title) {
-  const { name, skip, todo, details } = data;
+  const { skip, todo, details } = data;
   const reason = skip ?? todo;
   const none = { passed: 0, failed: 0, skips: [] };
   if (reason === FILTERED) return undefined;
@@ -42,7 +45,7 @@ function countsOf({ type, data }, title) {
     return { ...none, failed: 1, failures: [describeFailure(data, title)] };
   }
   if (reason) return { ...none, skips: [reason === true ? 'no reason given' : reason] };
-  return details.type === 'suite' || name.endsWith('.test.js') ? undefined : { ...none, passed: 1 };
+  return details.type === 'suite' ? undefined : { ...none, passed: 1 };
 }
 
 /**
@@ -52,8 +55,8 @@ function countsOf({ type, data }, title) {
 const titleOf = (suites, { name, nesting }) => [...suites.slice(0, nesting), name].join(' > ');
 
 /** @param {AsyncIterable<{type: string, data: any}>} events */
-module.exports = async function* report(events) {
-  const line = (/** @type {Report} */ content) => `${JSON.stringify(content)}\n`;
+async function report(events) {
+  const send = (/** @type {Report} */ content) => writeSync(REPORT_FD, `${JSON.stringify(content)}\n`);
   // Tests begin and end in any order, but `test:start` and the results come in the order of their definition.
   /** @type {string[]} */
   const running = [];
@@ -64,12 +67,14 @@ module.exports = async function* report(events) {
     const { type, data } = event;
     if (type === 'test:start') reported[data.nesting] = data.name;
     if (type === 'test:pass' || type === 'test:fail')
-      yield line({ counts: countsOf(event, titleOf(reported, data)) });
+      send({ counts: countsOf(event, titleOf(reported, data)) });
 
-    if (type === 'test:dequeue' && !data.name.endsWith('.test.js')) {
+    if (type === 'test:dequeue') {
       running[data.nesting] = data.name;
-      yield line({ began: titleOf(running, data) });
+      send({ began: titleOf(running, data) });
     }
-    if (type === 'test:complete') yield line({ ended: titleOf(running, data) });
+    if (type === 'test:complete') send({ ended: titleOf(running, data) });
   }
-};
+}
+
+module.exports = Object.assign(report, { REPORT_FD });

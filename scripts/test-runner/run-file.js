@@ -1,6 +1,7 @@
 'use strict';
 
-// Runs one test file, and stops it if it makes no progress.
+// Runs one test file, and stops it if it makes no progress. The file runs without `node --test`, which would only start
+// it in a second process.
 
 const { spawn } = require('node:child_process');
 const { once } = require('node:events');
@@ -9,6 +10,7 @@ const path = require('node:path');
 const { createInterface } = require('node:readline');
 const { ROOT } = require('../common/root');
 const { isSensitiveToDelays } = require('./files');
+const { REPORT_FD } = require('./reporter');
 const { total, withExitCode } = require('./results');
 
 /** @typedef {import('./results').Counts} Counts */
@@ -19,6 +21,8 @@ const REPORTERS = [
 ];
 /** Added to the nice value of a file that is not sensitive to delays, so that the sensitive ones get the CPU first. */
 const NICENESS = 5;
+/** A file that is stopped gets this long to end its servers. One that is in an endless loop never does. */
+const KILL_DELAY_MS = 3_000;
 
 /** @param {string} program a Node.js */
 function environmentFor(program) {
@@ -29,7 +33,7 @@ function environmentFor(program) {
   return { DOWNLOAD_CA_CERTS: NODE_EXTRA_CA_CERTS, ...env, PATH };
 }
 
-/** Collects the lines of test-reporter.js. */
+/** Collects the lines of reporter.js. */
 class Progress {
   /** @type {Counts[]} */
   #results = [];
@@ -66,10 +70,11 @@ class Progress {
  */
 async function runFile(file, { program, pattern, timeout, isOnlyFile }) {
   const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
-  const child = spawn(program, ['--test', ...REPORTERS, ...filter, file], {
+  const printed = isOnlyFile ? 'inherit' : 'pipe';
+  const child = spawn(program, [...REPORTERS, ...filter, file], {
     cwd: ROOT,
     env: environmentFor(program),
-    stdio: ['ignore', isOnlyFile ? 'inherit' : 'pipe', 'pipe']
+    stdio: ['ignore', printed, printed, 'pipe']
   });
   if (child.pid && !isOnlyFile && !isSensitiveToDelays(file))
     os.setPriority(child.pid, Math.min(os.getPriority() + NICENESS, os.constants.priority.PRIORITY_LOW));
@@ -79,19 +84,21 @@ async function runFile(file, { program, pattern, timeout, isOnlyFile }) {
     const failure = `${file}: ${progress.describe()}: no progress for ${timeout} s, so the file was stopped (see --timeout)`;
     progress.add({ counts: { passed: 0, failed: 1, skips: [], failures: [failure] } });
     child.kill();
+    setTimeout(() => child.kill('SIGKILL'), KILL_DELAY_MS).unref();
   }, timeout * 1000);
 
   let output = '';
-  child.stdout?.setEncoding('utf8').on('data', (text) => (output += text));
-  createInterface(/** @type {import('node:stream').Readable} */ (child.stderr)).on('line', (line) => {
+  for (const stream of [child.stdout, child.stderr])
+    stream?.setEncoding('utf8').on('data', (text) => (output += text));
+  const reports = /** @type {import('node:stream').Readable} */ (child.stdio[REPORT_FD]);
+  createInterface(reports).on('line', (line) => {
     if (child.killed) return;
     watchdog.refresh();
-    if (line.startsWith('{')) progress.add(JSON.parse(line));
-    else output += `${line}\n`;
+    progress.add(JSON.parse(line));
   });
 
   const [code] = await once(child, 'close').finally(() => clearTimeout(watchdog));
-  return { counts: withExitCode(code ?? 1, progress.counts, `${file}: node --test has crashed`), output };
+  return { counts: withExitCode(code ?? 1, progress.counts, `${file} has crashed`), output };
 }
 
 module.exports = { runFile };
