@@ -49,11 +49,11 @@ async function forEachSeed({ seeds, parallel }, check) {
 
 /**
  * How many seeds may prove nothing. A small sample differs more from the usual share than a large one, so the ceiling
- * is three standard deviations above the expected number.
+ * is two standard deviations above the expected number.
  * @param {number} share of such seeds in a large sample
  * @param {number} seeds how many were run
  */
-const ceilingOf = (share, seeds) => Math.ceil(seeds * share + 3 * Math.sqrt(seeds * share * (1 - share)));
+const ceilingOf = (share, seeds) => Math.ceil(seeds * share + 2 * Math.sqrt(seeds * share * (1 - share)));
 
 /**
  * Fails the script if too many seeds have a result that proves nothing.

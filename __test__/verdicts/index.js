@@ -14,7 +14,7 @@ It needs the loopback addresses of Linux.
   --parallel N    the number of seeds that run at the same time (default 4)`;
 
 /** The share of seeds in which doctor gives no verdict, or has not examined the replica with the defect. */
-const CANNOT_TELL_SHARE = 0.08;
+const CANNOT_TELL_SHARE = 0.067;
 
 async function main() {
   const { values } = readArguments(USAGE, { options: SEED_OPTIONS });
