@@ -7,7 +7,7 @@ const { after, afterEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { clientGroup, withServer } = require('../support/fixtures');
 
-const LATE = { code: 'ERR_REDIS_DEADLINE', executed: 'maybe' };
+const LATE = { code: 'ERR_REDIS_DEADLINE', executed: 'maybe', message: /no reply within \d+ ms/ };
 
 describe('a connected server that does not reply', () => {
   let server;

@@ -142,4 +142,17 @@ mod tests {
             assert_eq!(lineage.has(third, &write), expected);
         }
     }
+
+    #[test]
+    fn a_master_that_left_its_parent_early_has_only_so_much_of_the_grandparent() {
+        let mut lineage = Lineage::default();
+        let first = lineage.branch("first");
+        lineage.learn(&history("second", "first", 100), Role::Master);
+        let third = lineage.learn(&history("third", "second", 50), Role::Master);
+
+        for (end, expected) in [(50, Replicated::Yes), (51, Replicated::No)] {
+            let write = Position { branch: first, after: end - 1, end };
+            assert_eq!(lineage.has(third, &write), expected);
+        }
+    }
 }

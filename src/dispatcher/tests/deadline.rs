@@ -2,7 +2,9 @@
 
 use super::harness::{Harness, INCR, READ};
 use crate::config::{Config, DeadlineTable, Endpoint, QueueLimits};
-use crate::dispatcher::{Batch, Directive, Dispatcher, Flags, Gate, Outage, Request, Settings};
+use crate::dispatcher::{
+    Batch, Directive, Dispatcher, Flags, Gate, Idle, Outage, Request, Settings,
+};
 use crate::error::Error;
 use crate::resp::Tape;
 use crate::tests::support::refused;
@@ -86,7 +88,8 @@ fn a_command_that_has_waited_hours_for_a_sentinel_has_time_for_its_reply() {
 
     harness.connect(0, "process", "role:master");
     harness.tick(0);
-    harness.tick(500_000);
+    // This is longer than a refused command would wait.
+    harness.tick(1_500_000);
     assert_eq!(harness.settled(), "");
     harness.reply(":1\r\n");
     assert_eq!(harness.settled(), "get k = 1");
@@ -135,6 +138,7 @@ fn a_command_that_expires_while_it_waits_for_its_retry_is_reported_as_sent() {
 
     harness.tick(2_000_000);
     assert_eq!(harness.settled(), "get k = DEADLINE_SENT");
+    assert_eq!(harness.client.load().counters.expired, 1);
 }
 
 #[test]
@@ -156,4 +160,23 @@ fn the_time_of_a_refused_write_begins_with_the_first_refusal() {
         harness.tick(0);
     }
     assert_eq!(harness.settled(), "incr a = NOREPLICAS");
+}
+
+#[test]
+fn a_write_that_waits_behind_a_refused_one_gets_the_same_refusal_at_its_deadline() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("incr a", INCR)]);
+    harness.reply("-NOREPLICAS Not enough good replicas to write.\r\n");
+    harness.submit(&[("incr b", INCR)]);
+    harness.tick(2_000_000);
+    assert_eq!(harness.settled(), "incr a = NOREPLICAS; incr b = NOREPLICAS");
+}
+
+#[test]
+fn the_session_keeps_checking_while_a_command_awaits_its_reply() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("get k", READ)]);
+    assert_eq!(harness.client.idle(), Idle::No);
+    harness.reply(":1\r\n");
+    assert_eq!(harness.client.idle(), Idle::Full);
 }

@@ -26,10 +26,10 @@ fn only_replies_that_rule_out_execution_count() {
 
 #[test]
 fn an_error_code_from_a_script_is_not_a_refusal() {
-    for text in [&b"TRYAGAIN later"[..], b"READONLY mode", b"LOADING the rules", b"NOREPLICAS yet"]
-    {
-        assert!(refusal(text, false).is_some());
-        assert_eq!(refusal(text, true), None);
+    for code in ["TRYAGAIN", "READONLY", "LOADING", "NOREPLICAS", "MASTERDOWN"] {
+        let text = format!("{code} says the script");
+        assert!(refusal(text.as_bytes(), false).is_some());
+        assert_eq!(refusal(text.as_bytes(), true), None);
     }
 }
 

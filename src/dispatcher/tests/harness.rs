@@ -10,6 +10,7 @@ use crate::resp::{Reply, Tape, read_reply, token};
 use crate::tests::support::node;
 use crate::time::Millis;
 use std::io::{Read, Write};
+use std::net::Shutdown;
 use std::os::unix::net::UnixStream;
 use std::sync::Arc;
 use tokio::runtime::{Builder, Runtime};
@@ -123,6 +124,11 @@ impl Harness {
         drop(server);
         assert!(matches!(self.client.receive_from(&connection), Received::End(_)));
         self.disconnect();
+    }
+
+    /// Makes the client's next write fail.
+    pub fn stop_reading(&self) {
+        self.server.as_ref().unwrap().0.shutdown(Shutdown::Read).unwrap();
     }
 
     /// Submits one batch. The commands of a request are separated by `; `.

@@ -31,5 +31,6 @@ fn the_limits_do_not_apply_to_reads_that_are_sent() {
     harness.reply("-NOREPLICAS Not enough good replicas to write.\r\n");
     harness.submit(&[("set a v", SET), ("get k", READ), ("get other", READ)]);
     assert_eq!(harness.settled(), "set a v = QUEUE_FULL; get k = QUEUE_FULL");
+    assert_eq!(harness.client.load().counters.overflowed, 2);
     assert_eq!(harness.sent(), "set k v; get other");
 }

@@ -65,6 +65,17 @@ fn only_independent_reads_go_ahead_of_held_writes() {
     assert_eq!(harness.sent(), "get later; multi; get other; exec; get set; lrange v 1 2; ping");
 }
 
+/// This would take many minutes if each submission examined all waiting writes again.
+#[test]
+fn a_read_goes_ahead_of_a_long_queue_of_held_writes() {
+    let mut harness = refused();
+    for _ in 0..20_000 {
+        harness.submit(&[("set k v", SET)]);
+    }
+    harness.submit(&[("get other", READ)]);
+    assert_eq!(harness.sent(), "get other");
+}
+
 #[test]
 fn a_read_passes_only_what_is_known_to_leave_its_key_and_the_connection_alone() {
     for (earlier, passes) in [
@@ -98,6 +109,13 @@ fn a_refused_request_waits_for_the_replies_in_flight() {
         harness.tick(1_000);
         assert!(harness.sent().starts_with(first.0));
     }
+
+    // A new read need not wait for them.
+    let mut harness = Harness::standalone();
+    harness.submit(&[("get a", READ), ("get b", READ)]);
+    harness.reply(loading);
+    harness.submit(&[("get c", READ)]);
+    assert_eq!(harness.sent(), "get a; get b; get c");
 }
 
 #[test]
@@ -134,11 +152,18 @@ fn a_request_that_takes_effect_rejects_the_refused_ones_before_it() {
         assert_eq!(harness.settled(), format!("set k v = NOREPLICAS; get k = 0; {} = 1", later.0));
         assert_eq!(harness.sent(), "");
     }
+
+    // A write that has failed has no effect.
+    let mut harness = Harness::standalone();
+    harness.submit(&[("set k v", SET), ("set other", SET)]);
+    harness.reply(&format!("{REFUSED}-ERR wrong number of arguments\r\n"));
+    assert_eq!(harness.settled(), "set other = ERR");
 }
 
 #[test]
 fn a_blocking_command_keeps_a_refused_write_and_its_reads_waiting_for_two_seconds() {
     let mut harness = Harness::standalone();
+    harness.advance(60_000);
     harness.submit(&[("set k v", SET), ("ping", KEYS), ("xread s", READ | Flags::BLOCKING)]);
     harness.reply(&format!("{REFUSED}+PONG\r\n"));
     harness.tick(1_000);

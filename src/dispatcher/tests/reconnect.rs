@@ -1,6 +1,7 @@
 //! Tests of what a change of connection does to requests, and to the count of lost writes.
 
 use super::harness::{BLPOP, Harness, INCR, READ, SET, bulk, master, promoted};
+use crate::connection::Probe;
 use crate::dispatcher::{Directive, FailoverStatus, Flags, Gate, Retired};
 use std::collections::VecDeque;
 
@@ -38,6 +39,27 @@ fn a_socket_is_not_kept_if_it_could_deliver_a_write_that_has_failed() {
         harness.tick(0);
         assert_eq!(harness.settled(), "", "the write still waits for its outcome");
     }
+
+    let mut harness = Harness::standalone();
+    harness.submit(&[("get k", READ), ("set k v", SET)]);
+    harness.update(|dispatcher, tape| {
+        assert!(!dispatcher.keep_socket("lost", tape), "these are retried without a proof");
+    });
+}
+
+/// The kernel reports how many bytes are unacknowledged. If they exceed these, the oldest request has not arrived.
+#[test]
+fn the_bytes_behind_the_oldest_request_include_the_probes() {
+    let mut harness = Harness::following();
+    harness.client.send_heartbeat();
+    harness.submit(&[("incr a", INCR), ("incr b", INCR)]);
+    assert_eq!(harness.sent(), "role; incr a; info replication; incr b; role");
+
+    let incr = redis::cmd("incr").arg("a").get_packed_command().len() as u64;
+    let probes = (Probe::Info.bytes().len() + Probe::Role.bytes().len()) as u64;
+    let dispatcher = harness.client.dispatcher();
+    assert_eq!(dispatcher.queue().bytes_after_oldest(), 2 * incr + probes);
+    assert_eq!(dispatcher.queue().bytes_after_oldest_command(), incr + probes);
 }
 
 #[test]
@@ -100,6 +122,15 @@ fn writes_that_the_server_has_not_executed_are_retried() {
 }
 
 #[test]
+fn a_write_that_the_socket_has_rejected_is_sent_on_the_next_connection() {
+    let mut harness = Harness::standalone();
+    harness.stop_reading();
+    harness.submit(&[("incr n", INCR)]);
+    harness.connect(0, "process", "role:master");
+    assert_eq!(harness.sent(), "incr n");
+}
+
+#[test]
 fn a_blocking_pop_is_retried_only_if_the_server_has_closed_the_connection_in_order() {
     let mut harness = Harness::standalone();
     harness.submit(&[("blpop l 0", BLPOP)]);
@@ -151,14 +182,18 @@ fn a_new_connection_selects_the_current_database_and_loads_the_scripts_first() {
     let mut harness = Harness::standalone();
     harness.submit(&[
         ("script load s", READ | Flags::LOADS_SCRIPT),
+        ("script load t", READ | Flags::LOADS_SCRIPT),
         ("select 3", READ | Flags::SELECT),
     ]);
-    harness.reply("+sha\r\n+OK\r\n");
+    harness.reply("+sha\r\n+sha\r\n+OK\r\n");
+    harness.settled();
     harness.submit(&[("get k", READ)]);
     harness.connect(0, "process", "role:master");
-    assert_eq!(harness.sent(), "select 3; script load s");
-    harness.reply("+OK\r\n+sha\r\n");
+    assert_eq!(harness.sent(), "select 3; script load s; script load t");
+    harness.reply("+OK\r\n+sha\r\n+sha\r\n");
     assert_eq!(harness.sent(), "get k");
+    harness.reply(":1\r\n");
+    assert_eq!(harness.settled(), "get k = 1");
 }
 
 #[test]
@@ -176,6 +211,28 @@ fn a_withheld_write_that_may_be_missing_is_counted_once_and_keeps_earlier_writes
     assert_eq!(harness.sent(), "get n");
     harness.connect(2, "fourth", "role:master");
     assert_eq!(harness.lost(), 2);
+}
+
+#[test]
+fn a_withheld_read_is_not_repeated_on_a_master_that_may_have_a_later_write() {
+    for (is_write_sent, replies, sent) in [
+        (false, ":1\r\n:2\r\n", "get k; set k v"),
+        (true, ":1\r\n:2\r\n", "set k v"),
+        (true, ":1\r\n:2\r\n+OK\r\n", "set k v"),
+    ] {
+        let mut harness = Harness::with(|settings| settings.follows_master = true, "role:master");
+        harness.submit(&[("incr n", INCR), ("get k", READ)]);
+        if !is_write_sent {
+            harness.client.direct(Directive::Gate(Gate::Reads));
+        }
+        harness.submit(&[("set k v", SET)]);
+        harness.client.direct(Directive::Gate(Gate::Reads));
+        harness.reply(replies);
+
+        harness.connect(1, "other", "role:master");
+        harness.client.direct(Directive::Gate(Gate::Open));
+        assert_eq!(harness.sent(), sent, "{is_write_sent} {replies:?}");
+    }
 }
 
 /// A client with one write that was acknowledged two minutes before its last reply.
@@ -205,6 +262,16 @@ fn old_writes_count_as_lost_if_the_node_has_restarted_or_was_never_a_replica() {
         harness.connect(node, process, info);
         assert_eq!(harness.lost(), lost, "{node} {process} {info}");
     }
+
+    // Without offsets, a recent write is still told from an old one.
+    let mut harness = Harness::with(|settings| settings.follows_master = true, "role:master");
+    for _ in 0..2 {
+        harness.advance(120_000);
+        harness.submit(&[("set k v", SET)]);
+        harness.reply("+OK\r\n");
+    }
+    harness.connect(1, "other", "role:master");
+    assert_eq!(harness.lost(), 1);
 
     // The clock of an auxiliary connection starts later, but its first write is not old.
     let mut main = with_old_write();
@@ -315,12 +382,19 @@ fn a_read_that_completes_together_with_a_probe_is_not_counted_as_a_lost_write() 
     assert_eq!(harness.lost(), 1);
 }
 
+/// A client that uses a promoted replica before its announcement.
+fn on_provisional_master() -> Harness {
+    let mut harness = Harness::following();
+    harness.connect(1, "other", &promoted(100));
+    harness.client.direct(Directive::Failover(FailoverStatus::Provisional));
+    harness.client.direct(Directive::Gate(Gate::Provisional));
+    harness
+}
+
 #[test]
 fn a_non_idempotent_write_is_replayed_only_on_a_master_that_is_known_to_lack_it() {
     for (next, is_replayed) in [(master(100), true), ("role:master".into(), false)] {
-        let mut harness = Harness::following();
-        harness.connect(1, "other", &promoted(100));
-        harness.client.direct(Directive::Failover(FailoverStatus::Provisional));
+        let mut harness = on_provisional_master();
         harness.submit(&[("incr n", INCR)]);
         harness.reply(&format!(":1\r\n{}", bulk(&promoted(100))));
         assert_eq!(harness.settled(), "incr n = 1");
@@ -330,4 +404,49 @@ fn a_non_idempotent_write_is_replayed_only_on_a_master_that_is_known_to_lack_it(
         assert_eq!(harness.sent().contains("incr n"), is_replayed);
         assert_eq!(harness.lost(), u64::from(!is_replayed));
     }
+}
+
+#[test]
+fn a_write_that_has_failed_is_not_replayed() {
+    let mut harness = on_provisional_master();
+    harness.submit(&[("incr n", INCR)]);
+    harness.reply(&format!("-ERR value is not an integer\r\n{}", bulk(&promoted(100))));
+    assert!(!harness.client.dispatcher().may_replay(), "the process may exit");
+    assert_eq!(harness.lost(), 0);
+
+    harness.client.direct(Directive::Abandon);
+    harness.connect(0, "process", &master(100));
+    assert_eq!(harness.sent(), "");
+}
+
+#[test]
+fn a_failover_lasts_until_the_replayed_writes_have_their_replies() {
+    let mut harness = on_provisional_master();
+    harness.submit(&[("incr n", INCR)]);
+    harness.reply(&format!(":1\r\n{}", bulk(&promoted(100))));
+    assert!(harness.client.dispatcher().may_replay());
+
+    harness.client.direct(Directive::Abandon);
+    harness.connect(0, "process", &master(100));
+    harness.client.direct(Directive::Failover(FailoverStatus::None));
+    harness.client.direct(Directive::Gate(Gate::Open));
+    assert!(harness.client.dispatcher().is_failing_over());
+    harness.reply(&format!(":1\r\n{}", bulk(&master(130))));
+    assert!(!harness.client.dispatcher().is_failing_over());
+}
+
+#[test]
+fn a_provisional_master_gets_writes_until_32_mib_are_kept_for_a_replay() {
+    let mut harness = on_provisional_master();
+    let write = format!("set k {}", "x".repeat(4_000));
+    let mut count = 0;
+    while count < 10_000 {
+        harness.submit(&[(&write, SET)]);
+        if harness.sent().is_empty() {
+            break;
+        }
+        harness.reply(&format!("+OK\r\n{}", bulk(&promoted(100))));
+        count += 1;
+    }
+    assert!((7_500..8_400).contains(&count), "{count} writes");
 }

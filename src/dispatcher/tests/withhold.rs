@@ -32,6 +32,17 @@ fn replies_from_the_first_write_on_are_withheld_while_the_master_may_be_replaced
 }
 
 #[test]
+fn reads_are_sent_during_a_hold_until_a_reply_is_withheld() {
+    let mut harness = Harness::with(|it| it.follows_master = true, "role:master");
+    harness.submit(&[("set k v", SET)]);
+    harness.client.direct(Directive::Gate(Gate::Reads));
+    harness.submit(&[("get a", READ)]);
+    harness.reply("+OK\r\n");
+    harness.submit(&[("get b", READ)]);
+    assert_eq!(harness.sent(), "set k v; get a");
+}
+
+#[test]
 fn a_withheld_reply_is_delivered_and_counted_if_the_master_stays() {
     let mut harness = Harness::with(|it| it.follows_master = true, "role:master");
     harness.submit(&[("incr n", INCR), ("get n", READ)]);
@@ -82,6 +93,19 @@ fn each_non_idempotent_write_and_the_last_one_of_its_batch_get_a_probe() {
         ("set c 1", SET),
     ]);
     assert_eq!(harness.sent(), "set a 1; incr n; role; incr m; role; set b 1; set c 1; role");
+
+    // These need more than one system call.
+    harness.submit(&[&[("get a", READ)][..], &[("incr n", INCR); 40]].concat());
+    assert_eq!(harness.sent(), format!("get a{}", "; incr n; role".repeat(40)));
+}
+
+#[test]
+fn a_probe_that_the_acl_denies_is_not_sent_again() {
+    let mut harness = after_first_probe();
+    harness.submit(&[("incr n", INCR)]);
+    harness.reply(":1\r\n-NOPERM this user has no permissions to run the 'role' command\r\n");
+    harness.submit(&[("incr m", INCR)]);
+    assert_eq!(harness.sent(), "incr n; role; incr m; info replication");
 }
 
 #[test]
@@ -102,9 +126,15 @@ fn idempotent_writes_share_a_probe_unless_the_master_is_distant_or_failing_over(
     harness.connection().set_round_trip(Duration::from_millis(50));
     harness.submit(&batch);
     assert_eq!(harness.sent(), "set a 1; set b 1; get a");
+    harness.reply("+OK\r\n+OK\r\n:1\r\n");
+    assert!(harness.client.dispatcher().awaits_offset());
+
     harness.now += 50;
     harness.submit(&batch);
     assert_eq!(harness.sent(), "set a 1; set b 1; role; get a");
+    harness.reply(&format!("+OK\r\n+OK\r\n{}:1\r\n", role(200, 1)));
+    assert!(!harness.client.dispatcher().awaits_offset());
+
     harness.connection().set_round_trip(Duration::from_millis(51));
     harness.submit(&batch);
     assert_eq!(harness.sent(), "set a 1; role; set b 1; role; get a");

@@ -1,6 +1,6 @@
 //! The current connection ends, is refused or turns out to be the wrong one.
 
-use super::{Harness, node, reporting};
+use super::{Harness, node, refused, reporting};
 use crate::client::Input;
 use crate::connection::Role;
 use crate::dispatcher::{Gate, Refusal};
@@ -102,7 +102,8 @@ fn the_address_of_a_demoted_standalone_node_is_polled() {
     assert_eq!(harness.machine.gate, Gate::CheckingAddress);
     harness.finds(1, Role::Replica);
     assert!(harness.machine.gate < Gate::Refusing);
-    let polls = polls_within_a_minute(&mut harness, |_| {});
+    let heartbeat = |harness: &mut Harness| harness.input(Input::ConnectionRole(1, Role::Replica));
+    let polls = polls_within_a_minute(&mut harness, heartbeat);
     assert!((5..12).contains(&polls), "{polls} times");
     assert!(!harness.paused(), "it is read from");
 }
@@ -185,4 +186,37 @@ fn a_temporary_refusal_does_not_count_as_a_missing_connection() {
     let mut harness = Harness::serving_one();
     harness.input(Input::Refused(1, Refusal::NotMaster));
     assert_eq!(harness.machine.gate, Gate::Refusing);
+}
+
+#[test]
+fn an_idle_connection_gets_two_heartbeats_a_second() {
+    let mut harness = Harness::serving();
+    harness.run_for(5_100);
+    assert_eq!(harness.count(|action| matches!(action, Action::Heartbeat)), 10);
+}
+
+#[test]
+fn a_node_that_loads_its_data_causes_a_warning() {
+    let mut harness = Harness::started();
+    harness.input(Input::NodeLoading(Error::from_reply("LOADING Redis is loading the dataset")));
+    assert_eq!(harness.warnings("REDIS_NODE_LOADING").len(), 1);
+}
+
+#[test]
+fn a_reconnection_to_the_same_master_is_not_reported_as_a_failover() {
+    let mut harness = Harness::serving();
+    harness.input(Input::ConnectionClosed(1, "reset".into()));
+    harness.all_answer(&reporting(1, 5));
+    harness.finds(1, Role::Master);
+    assert!(harness.uses(1) && !harness.reports(|_| true));
+}
+
+#[test]
+fn the_error_of_a_failed_attempt_reaches_the_application() {
+    let mut harness = Harness::started();
+    harness.all_answer(&reporting(1, 5));
+    harness.input(Input::DialFailed(harness.dialled(1).unwrap(), refused()));
+    assert!(
+        harness.did(|it| matches!(it, Action::Notify(Notice::Error(error)) if error.is_refused()))
+    );
 }

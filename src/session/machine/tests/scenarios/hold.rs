@@ -4,7 +4,7 @@ use super::{Gate, Harness, leads, node, refused, reporting};
 use crate::client::Input;
 use crate::connection::Role;
 use crate::dispatcher::FailoverStatus;
-use crate::outbox::Notice;
+use crate::outbox::Step;
 use crate::sentinel::{Leading, PeerReport, SentinelEvent};
 use crate::session::actions::Action;
 use crate::tests::support::reports;
@@ -12,8 +12,12 @@ use crate::tests::support::reports;
 #[test]
 fn an_announcement_holds_writes_until_the_new_master_is_in_use() {
     let mut harness = Harness::serving();
+    harness.event(1, SentinelEvent::Selected(node(2)));
     harness.event(0, SentinelEvent::Switched { from: node(1), to: node(2) });
+    assert_eq!(harness.machine.gate, Gate::Replaced);
     harness.all_answer(&reporting(2, 6));
+    harness.run_for(1_150);
+    assert_eq!(harness.warnings("REDIS_MASTER_UNREACHABLE").len(), 1);
 
     for id in 0..3 {
         harness.wait(100_000);
@@ -24,10 +28,7 @@ fn an_announcement_holds_writes_until_the_new_master_is_in_use() {
             (Gate::Replaced, "failover")
         );
     }
-    assert!(
-        harness
-            .did(|it| matches!(it, Action::Notify(Notice::Warning("REDIS_MASTER_UNREACHABLE", _))))
-    );
+    assert_eq!(harness.warnings("REDIS_MASTER_UNREACHABLE").len(), 1);
 
     harness.finds(2, Role::Master);
     assert!(!harness.holds());
@@ -63,6 +64,15 @@ fn an_aborted_failover_releases_writes_to_the_old_master() {
             harness.machine.gate == Gate::Open && harness.machine.status == FailoverStatus::None
         );
     }
+}
+
+#[test]
+fn an_aborted_failover_is_reported_when_the_old_master_has_confirmed_its_role() {
+    let mut harness = Harness::serving();
+    harness.event(1, SentinelEvent::Selected(node(2)));
+    harness.event(1, SentinelEvent::Aborted);
+    harness.input(Input::ConnectionRole(1, Role::Master));
+    assert!(harness.reports(|report| report.aborted && report.has(Step::Aborted)));
 }
 
 #[test]

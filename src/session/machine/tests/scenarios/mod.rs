@@ -132,6 +132,15 @@ impl Harness {
         self.input(tick(0));
     }
 
+    /// Lets time pass, with only those ticks that the machine asks for.
+    fn run_for(&mut self, ms: Millis) {
+        let end = self.now + ms;
+        while self.machine.next_tick(self.now) < end - self.now {
+            self.wait(self.machine.next_tick(self.now).saturating_sub(1));
+        }
+        self.now = end;
+    }
+
     fn dialled(&self, port: u16) -> Option<Generation> {
         self.done.iter().rev().find_map(|action| match action {
             Action::Dial { generation, node: dialled, .. } if *dialled == node(port) => {
@@ -143,6 +152,19 @@ impl Harness {
 
     fn did(&self, what: impl Fn(&Action) -> bool) -> bool {
         self.done.iter().any(what)
+    }
+
+    fn count(&self, what: impl Fn(&Action) -> bool) -> usize {
+        self.done.iter().filter(|action| what(action)).count()
+    }
+
+    /// The texts of the warnings with this code.
+    fn warnings(&self, wanted: &str) -> Vec<&str> {
+        let warnings = self.done.iter().filter_map(|action| match action {
+            Action::Notify(Notice::Warning(code, what)) if *code == wanted => Some(what.as_str()),
+            _ => None,
+        });
+        warnings.collect()
     }
 
     fn holds(&self) -> bool {

@@ -13,8 +13,9 @@ fn a_promotion_is_followed_before_it_is_announced() {
     let mut harness = Harness::serving();
     harness.event(1, SentinelEvent::Selecting);
     assert!(harness.holds(), "writes wait before a replica is chosen");
-    harness.event(1, SentinelEvent::Promoting(node(2)));
+    harness.event(1, SentinelEvent::Selected(node(2)));
     let candidate = harness.dialled(2).expect("the chosen replica is dialled");
+    harness.event(1, SentinelEvent::Promoting(node(2)));
     assert!(!harness.attached(candidate), "the event alone is not trusted");
     harness.input(Input::DialReady(candidate, Role::Master));
     assert!(harness.attached(candidate) && harness.uses(2));
@@ -36,6 +37,13 @@ fn reports_of_the_old_master_are_ignored_after_following_early() {
     harness.answer(2, reporting(2, 6));
     assert!(harness.did(|action| matches!(action, Action::Notify(Notice::Failover(report))
         if report.early && report.epoch == Some(6) && report.to == Some(node(2)))));
+}
+
+#[test]
+fn the_sentinels_are_asked_ten_times_a_second_until_they_confirm_the_promotion() {
+    let (mut harness, _) = Harness::following();
+    harness.run_for(1_050);
+    assert_eq!(harness.count(|action| matches!(action, Action::AskSentinels)), 10);
 }
 
 #[test]
@@ -152,4 +160,25 @@ fn a_node_that_is_still_a_master_is_used_after_its_promotion_has_closed_the_conn
     harness.wait(50);
     harness.finds(2, Role::Master);
     assert!(harness.uses(2));
+
+    // The client may miss the second event.
+    let mut harness = Harness::serving();
+    harness.event(1, SentinelEvent::Selected(node(2)));
+    harness.finds(2, Role::Master);
+    harness.wait(150);
+    harness.finds(2, Role::Master);
+    assert!(harness.uses(2));
+}
+
+#[test]
+fn the_old_master_gets_time_for_its_last_replies_only_in_a_planned_failover() {
+    for (first, expected) in [(SentinelEvent::Started, 3_000), (SentinelEvent::Down, 0)] {
+        let mut harness = Harness::serving();
+        harness.event(1, first);
+        harness.event(1, SentinelEvent::Promoting(node(2)));
+        harness.finds(2, Role::Master);
+        assert!(harness.did(|action| {
+            matches!(action, Action::Attach { reply_timeout, .. } if *reply_timeout == expected)
+        }));
+    }
 }

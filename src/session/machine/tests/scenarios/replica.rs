@@ -18,6 +18,14 @@ fn reading() -> (Harness, Generation) {
 }
 
 #[test]
+fn a_healthy_replica_is_kept_although_the_sentinels_offer_another() {
+    let (mut harness, _) = reading();
+    harness.all_answer(&reporting(3, 6));
+    assert!(harness.dialled(3).is_none());
+    assert_eq!(harness.machine.health().state, "ready");
+}
+
+#[test]
 fn a_replica_that_goes_away_is_replaced() {
     let (mut harness, generation) = reading();
     harness.input(Input::ConnectionClosed(generation, "reset".into()));

@@ -75,6 +75,7 @@ fn a_server_that_closes_every_connection_at_once_is_tried_less_and_less_often() 
     let mut harness = Harness::connecting(OWN);
     for delay in [0, 0, 0, 50, 100, 150, 200, 250] {
         assert_eq!(harness.lose(0, false), delay);
+        assert_eq!(harness.dialled(1).is_some(), delay == 0);
         harness.wait(delay);
     }
     assert_eq!(harness.lose(1_000, false), 0, "one that has lasted is replaced at once");

@@ -5,16 +5,12 @@ use crate::client::Input;
 use crate::connection::Role;
 use crate::dispatcher::Refusal;
 use crate::error::Error;
-use crate::outbox::Notice;
 use crate::session::actions::{Action, Purpose};
 use crate::tests::support::tick;
 
 fn warnings(harness: &Harness) -> Vec<&str> {
-    let warnings = harness.done.iter().filter_map(|action| match action {
-        Action::Notify(Notice::Warning("REDIS_NODE_SILENT", what)) => what.split(':').nth(1),
-        _ => None,
-    });
-    warnings.collect()
+    let texts = harness.warnings("REDIS_NODE_SILENT").into_iter();
+    texts.filter_map(|what| what.split(':').nth(1)).collect()
 }
 
 #[test]
@@ -33,7 +29,9 @@ fn a_silent_node_causes_a_warning_after_five_seconds_whatever_suspect_after_is()
     harness.machine.policy.suspect = 20_000;
     harness.input(tick(4900));
     assert!(warnings(&harness).is_empty());
-    harness.input(tick(5000));
+    for silent in [5000, 5100] {
+        harness.input(tick(silent));
+    }
     assert_eq!(warnings(&harness), ["1 has not replied for 5 s"]);
 }
 

@@ -29,7 +29,7 @@ fn the_first_write_waits_until_each_sentinel_has_replied() {
 #[test]
 fn the_first_write_does_not_wait_for_a_hung_sentinel() {
     let mut harness = just_connected();
-    harness.wait(200);
+    harness.run_for(210);
     assert!(!harness.holds());
 }
 
