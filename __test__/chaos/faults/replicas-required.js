@@ -13,6 +13,11 @@ const { planned } = require('./planned');
 
 const WAIT = { options: { waitReplicas: 1 } };
 const MINIMUM = { deployment: { args: ['min-replicas-to-write 1', 'min-replicas-max-lag 10'] } };
+/**
+ * A Sentinel may connect to the new master only a second after `+switch-master`. With `down-after-milliseconds 1000`,
+ * it then sometimes fails over again, and the third master has no replica for over ten seconds.
+ */
+const ONE_FAILOVER = { downAfter: 2_000 };
 
 const REFUSAL = 'new master without a replica (ms)';
 const POLL_MS = 50;
@@ -63,13 +68,14 @@ const faults = [
   {
     ...kill,
     ...WAIT,
+    deployment: ONE_FAILOVER,
     id: 'kill-wait',
     title: 'the master is killed, with waitReplicas: 1',
     targets: [nothingLost, ...UNPLANNED]
   },
   {
     ...kill,
-    ...MINIMUM,
+    deployment: { ...MINIMUM.deployment, ...ONE_FAILOVER },
     id: 'kill-min-replicas',
     title: 'the master is killed, with min-replicas-to-write 1',
     targets: UNPLANNED
