@@ -63,6 +63,8 @@ pub struct ServerSide {
     replies: VecDeque<(Millis, String)>,
     /// The node has refused the last write, or its handshake has shown that it would.
     pub is_refusing: bool,
+    /// It has refused a write on this connection.
+    pub has_refused: bool,
 }
 
 impl ServerSide {
@@ -73,7 +75,16 @@ impl ServerSide {
         is_refusing: bool,
     ) -> Self {
         let (commands, replies) = (VecDeque::new(), VecDeque::new());
-        Self { connection, index, socket, bytes_read: 0, commands, replies, is_refusing }
+        Self {
+            connection,
+            index,
+            socket,
+            bytes_read: 0,
+            commands,
+            replies,
+            is_refusing,
+            has_refused: false,
+        }
     }
 
     /// When the next command and the next reply arrive.
@@ -225,7 +236,7 @@ impl World<'_> {
                     format!("${}\r\n{info}\r\n", info.len())
                 }
                 (Some(_), Some(refusal)) => {
-                    peer.is_refusing = true;
+                    (peer.is_refusing, peer.has_refused) = (true, true);
                     refusal.into()
                 }
                 (Some(id), None) => {

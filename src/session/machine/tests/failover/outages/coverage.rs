@@ -32,8 +32,11 @@ pub struct Coverage {
     /// Of the seeds with Sentinels.
     pub counts_lost: Share,
     pub has_lost: Share,
+    pub missed_master: Share,
     pub had_no_master: Share,
-    pub only_address: Share,
+    pub unreported: Share,
+    pub distrusts_all: Share,
+    pub late_return: Share,
     /// Of the failed writes.
     pub maybe_executed: Share,
     pub overtaken: Share,
@@ -42,8 +45,14 @@ pub struct Coverage {
 impl Coverage {
     /// Fails if an exemption is used more often than its cause explains.
     pub fn check_exemptions(&self) {
-        let ceilings =
-            [(self.had_no_master, 200), (self.only_address, 30), (self.overtaken, 10_000)];
+        let ceilings = [
+            (self.missed_master, 500),
+            (self.had_no_master, 500),
+            (self.unreported, 75),
+            (self.distrusts_all, 500),
+            (self.late_return, 300),
+            (self.overtaken, 10_000),
+        ];
         for (share, one_in) in ceilings {
             assert!(share.part <= 2 + share.whole / one_in, "an exemption is used too often");
         }
@@ -64,8 +73,11 @@ impl Display for Coverage {
         let cases = [
             (self.counts_lost, "seeds with Sentinels check the count of lost writes"),
             (self.has_lost, "seeds with Sentinels check it and have lost a write"),
+            (self.missed_master, "seeds with Sentinels may count too few, after two failovers"),
             (self.had_no_master, "seeds with Sentinels may follow a stranger after an outage"),
-            (self.only_address, "seeds with Sentinels may follow one at the only address"),
+            (self.unreported, "seeds with Sentinels may follow one, as none reports their master"),
+            (self.distrusts_all, "seeds with Sentinels may wait, because they trust none"),
+            (self.late_return, "seeds with Sentinels may return a minute late"),
             (self.maybe_executed, "failed writes need no deadline, because they may have run"),
             (self.overtaken, "failed writes need none, because a later write was in flight"),
         ];

@@ -17,6 +17,8 @@ const TOLERANCE_MS: Millis = 300;
 const MAX_DELAY_MS: Millis = 4_000;
 /// The client learns the new kind of an outage at the latest when two attempts in a row have timed out.
 const NOTICE_MS: Millis = 25_000;
+/// On a new master without replicas, a write that was refused before may wait this long without another attempt.
+const FIRST_REPLICAS_MS: Millis = 10_000;
 const KINDS: [Outage; 3] = [Outage::Silent, Outage::Rejected, Outage::NoSentinel];
 
 /// For how long each limit may have applied.
@@ -93,7 +95,10 @@ impl Deadlines {
         }
         self.seen = world.writes.len();
 
-        if world.peer.as_ref().is_some_and(|peer| peer.is_refusing) {
+        // The node may have accepted a refused write since, but the client does not know that without the reply.
+        let is_behind_refusal =
+            self.pending.values().next().is_some_and(|it| it.refused_at.is_some());
+        if is_behind_refusal || world.peer.as_ref().is_some_and(|peer| peer.is_refusing) {
             let new = self.pending.values_mut().rev().take_while(|it| it.refused_at.is_none());
             new.for_each(|pending| pending.refused_at = Some(world.now));
         }
@@ -157,8 +162,11 @@ impl Deadlines {
 
 /// True if the client's node refuses each write that it gets.
 fn is_refusing(world: &World) -> bool {
+    let connection = world.machine.connection.as_ref();
+    let has_waited = connection.is_some_and(|it| world.now >= it.since + FIRST_REPLICAS_MS);
     world.peer.as_ref().is_some_and(|peer| {
-        peer.is_refusing && world.nodes[peer.index].answers() && world.refusal(peer.index).is_some()
+        let refuses = world.nodes[peer.index].answers() && world.refusal(peer.index).is_some();
+        refuses && peer.is_refusing && (peer.has_refused || has_waited)
     })
 }
 

@@ -11,7 +11,8 @@ mod deployment;
 mod faults;
 mod progress;
 
-use super::{Setup, World, play_seeds};
+use super::{FOREIGN, Setup, World, play_seeds};
+use crate::client::Generation;
 use crate::config::DeadlineTable;
 use crate::tests::support::{Rng, node, seeds};
 use crate::time::Millis;
@@ -42,6 +43,11 @@ struct Schedule<'a> {
     /// Outdated Sentinels have led the deployment or the client back to a former master. The count of lost writes can
     /// then be too low, because the client does not know how all masters are related.
     has_gone_back: bool,
+    /// The master has changed twice between two connections of the client, which then counts only the lost writes of
+    /// the minute before its last reply (seed 62456490).
+    has_missed_master: bool,
+    /// The generation of the client's latest connection, and the number of histories when it began.
+    last_connection: (Generation, usize),
     failover: Option<Failover>,
     /// Since when the Sentinels have missed their master, and when they may next try to replace it.
     down_since: Option<Millis>,
@@ -84,6 +90,8 @@ impl<'a> Schedule<'a> {
             promoted_at: 0,
             master_up_at: 0,
             has_gone_back: false,
+            has_missed_master: false,
+            last_connection: (0, FOREIGN),
             failover: None,
             down_since: None,
             next_election: 0,
@@ -117,14 +125,18 @@ impl<'a> Schedule<'a> {
         }
 
         let lost = self.world.check_data(self.master, |_| true)?;
+        let count = if self.has_gone_back { Ok(()) } else { self.world.check_count(lost) };
         if self.world.setup.has_sentinels {
+            self.coverage.missed_master.add(1, count.is_err() && self.has_missed_master);
             self.coverage.counts_lost.add(1, !self.has_gone_back);
             self.coverage.has_lost.add(1, !self.has_gone_back && lost > 0);
             let has_used = |exemption| self.progress.used_exemptions.contains(&exemption);
             self.coverage.had_no_master.add(1, has_used(Exemption::HadNoMaster));
-            self.coverage.only_address.add(1, has_used(Exemption::OnlyAddress));
+            self.coverage.unreported.add(1, has_used(Exemption::Unreported));
+            self.coverage.distrusts_all.add(1, has_used(Exemption::DistrustsAll));
+            self.coverage.late_return.add(1, has_used(Exemption::LateReturn));
         }
-        if self.has_gone_back { Ok(()) } else { self.world.check_count(lost) }
+        if self.has_missed_master { Ok(()) } else { count }
     }
 
     /// Runs the next event.
@@ -158,9 +170,7 @@ impl<'a> Schedule<'a> {
         }
 
         self.world.run_client();
-        let connection = self.world.machine.connection.as_ref();
-        self.has_gone_back |= connection
-            .is_some_and(|it| it.since > self.promoted_at && it.node != node(self.master));
+        self.note_connection();
 
         self.deadlines.check(&self.world, self.coverage)?;
         let master = self.failover.is_none().then_some(self.master);
@@ -169,6 +179,18 @@ impl<'a> Schedule<'a> {
             self.world.overwrite(id, self.master);
         }
         Ok(())
+    }
+
+    /// Records the reasons why the client may count too few lost writes.
+    fn note_connection(&mut self) {
+        let Some(it) = &self.world.machine.connection else { return };
+        self.has_gone_back |= it.since > self.promoted_at && it.node != node(self.master);
+
+        let (generation, histories) = self.last_connection;
+        if it.generation != generation {
+            self.has_missed_master |= self.world.histories >= histories + 2;
+            self.last_connection = (it.generation, self.world.histories);
+        }
     }
 }
 

@@ -5,14 +5,15 @@
 //! 2. The client follows. While all Sentinels answer and report the real master, and that accepts writes, no write
 //!    waits for more than a few seconds.
 //!
-//! The first has two exemptions, which are counted ([`Exemption`]).
+//! The first has four exemptions, which are counted ([`Exemption`]).
 
-use super::super::sentinels::Sentinel;
+use super::super::sentinels::{FOREIGN_PEERS, Sentinel};
 use super::super::{FOREIGN, World};
 use super::coverage::Coverage;
 use crate::connection::Role;
 use crate::tests::support::node;
 use crate::time::Millis;
+use std::collections::BTreeSet;
 
 /// This covers the longest delay between two attempts to connect, and a hold for `holdLimit`.
 const MAX_WAIT_MS: Millis = 5_000;
@@ -21,16 +22,25 @@ const MAX_WAIT_MS: Millis = 5_000;
 const NEW_SENTINEL_WAIT_MS: Millis = 10_000;
 /// The client notices within this time that a Sentinel has restarted.
 const RESTART_MS: Millis = 1_000;
+/// It forgets a discovered Sentinel that has been unreachable for this long.
+const FORGET_MS: Millis = 60_000;
 
-/// Why the client trusts a Sentinel of another deployment, and may leave a working master for the one that it reports.
-/// In both cases, the client sees the same as in a deliberate move to a new deployment.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// Why the client may fail to use its working master. In the first two cases, it leaves for the master of another
+/// deployment, because it sees the same as in a deliberate move.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Exemption {
-    /// The client had no master at that moment, but has reconnected to its own since (seed 4473).
+    /// The client began to trust a Sentinel of that deployment while it had no master, but has reconnected to its own
+    /// since (seed 4473).
     HadNoMaster,
-    /// The stranger has the only configured address, and no discovered Sentinel reported the client's master: they were
-    /// gone (seed 55), or reported an unreachable node (seed 289).
-    OnlyAddress,
+    /// None of its own Sentinels reported the client's master: they were gone (seed 55), or reported an unreachable
+    /// node (seeds 289 and 62453124).
+    Unreported,
+    /// The client has no connection, and does not try its last master, because it takes every Sentinel that answers for
+    /// one of another deployment (seed 424).
+    DistrustsAll,
+    /// The client returns from another deployment only after a minute, because the unreachable Sentinels that it has
+    /// discovered there count against the majority of its own (seed 62452000).
+    LateReturn,
 }
 
 #[derive(Debug, Default)]
@@ -42,11 +52,12 @@ pub struct Progress {
     /// The client trusts a Sentinel of another deployment, and this exemption applied when it began to.
     trusts_stranger: bool,
     exemption: Option<Exemption>,
-    /// The exemptions under which the client has left a working master.
-    pub used_exemptions: Vec<Exemption>,
+    pub used_exemptions: BTreeSet<Exemption>,
     /// Since when each property has applied.
     accepting_since: Option<Millis>,
     agreed_since: Option<Millis>,
+    /// Since when the first property would have applied, if the client trusted a Sentinel.
+    distrusting_since: Option<Millis>,
 }
 
 impl Progress {
@@ -79,14 +90,17 @@ impl Progress {
                 self.own = peer.index;
             } else if !had_left && has_accepted {
                 let error = || format!("has left node {} for another deployment", self.own);
-                self.used_exemptions.push(self.exemption.ok_or_else(error)?);
+                self.used_exemptions.insert(self.exemption.ok_or_else(error)?);
             }
         }
 
-        let must_stay = master.is_some() && self.is_master_accepting(world);
-        self.accepting_since = self.accepting_since.or(Some(world.now)).filter(|_| must_stay);
+        let is_accepting = master.is_some() && self.is_master_accepting(world);
+        let is_distrusting = is_accepting && !self.has_left && distrusts_all(world);
         let must_follow = !self.has_left && master.is_some_and(|it| is_agreed(world, it));
-        self.agreed_since = self.agreed_since.or(Some(world.now)).filter(|_| must_follow);
+        let since = |start: Option<Millis>, holds: bool| holds.then(|| start.unwrap_or(world.now));
+        self.accepting_since = since(self.accepting_since, is_accepting && !is_distrusting);
+        self.distrusting_since = since(self.distrusting_since, is_distrusting);
+        self.agreed_since = since(self.agreed_since, must_follow);
 
         for &id in &world.settled {
             self.check_destination(world, id)?;
@@ -101,8 +115,7 @@ impl Progress {
         if self.accepting_since.is_none() {
             Some(Exemption::HadNoMaster)
         } else {
-            (world.setup.discovers && !world.sentinels.iter().any(reports_own))
-                .then_some(Exemption::OnlyAddress)
+            (!world.sentinels.iter().any(reports_own)).then_some(Exemption::Unreported)
         }
     }
 
@@ -124,7 +137,7 @@ impl Progress {
                 has_address && count >= 2 && sentinels.clone().all(|it| it.master == self.own)
             }
             Some(_) => true,
-            None => (0..3).any(|id| can_guide(world, id)),
+            None => count > 0,
         };
 
         // A higher epoch holds writes, even if it is only higher than that of Sentinels which have lost theirs.
@@ -133,7 +146,7 @@ impl Progress {
         is_only_master && accepts_writes(world, self.own) && can_know && !is_superseded
     }
 
-    fn check_wait(&self, world: &World, id: u32) -> Result<(), String> {
+    fn check_wait(&mut self, world: &World, id: u32) -> Result<(), String> {
         let submitted = world.writes[id as usize].submitted;
         let is_late = |since: Millis| world.now > since.max(submitted) + MAX_WAIT_MS;
         if self.accepting_since.is_some_and(is_late) {
@@ -142,15 +155,24 @@ impl Progress {
         if self.agreed_since.is_some_and(is_late) {
             return Err(format!("{id} waits although the Sentinels' master accepts writes"));
         }
+        if self.distrusting_since.is_some_and(|since| is_late(since + NEW_SENTINEL_WAIT_MS)) {
+            self.used_exemptions.insert(Exemption::DistrustsAll);
+        }
         Ok(())
     }
 
-    fn check_destination(&self, world: &World, id: u32) -> Result<(), String> {
+    fn check_destination(&mut self, world: &World, id: u32) -> Result<(), String> {
         let submitted = world.writes[id as usize].submitted;
-        let applies = self.accepting_since.is_some_and(|since| submitted > since + MAX_WAIT_MS);
-        if applies && world.execution_on(FOREIGN, id).is_some() {
+        let is_after = |wait| self.accepting_since.is_some_and(|since| submitted > since + wait);
+        if !is_after(MAX_WAIT_MS) || world.execution_on(FOREIGN, id).is_none() {
+            return Ok(());
+        }
+
+        let knows_its_sentinels = FOREIGN_PEERS.iter().any(|&id| world.id_in_view(id).is_some());
+        if !knows_its_sentinels || is_after(FORGET_MS + MAX_WAIT_MS) {
             return Err(format!("{id} went to another deployment"));
         }
+        self.used_exemptions.insert(Exemption::LateReturn);
         Ok(())
     }
 }
@@ -164,6 +186,11 @@ fn is_agreed(world: &World, master: usize) -> bool {
     world.setup.has_sentinels
         && world.sentinels.iter().all(|it| it.answers() && it.master == master)
         && accepts_writes(world, master)
+}
+
+/// True if the client has no connection, and no Sentinel on which it can rely.
+fn distrusts_all(world: &World) -> bool {
+    world.setup.has_sentinels && world.peer.is_none() && !(0..3).any(|id| can_guide(world, id))
 }
 
 /// True if a client without a connection can rely on this Sentinel.
