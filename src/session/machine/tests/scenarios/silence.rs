@@ -31,8 +31,8 @@ fn a_silent_node_causes_a_warning_after_five_seconds_whatever_suspect_after_is()
     assert!(warnings(&harness).is_empty());
     for silent in [5000, 5100] {
         harness.input(tick(silent));
+        assert_eq!(warnings(&harness), ["1 has not replied for 5 s"]);
     }
-    assert_eq!(warnings(&harness), ["1 has not replied for 5 s"]);
 }
 
 #[test]

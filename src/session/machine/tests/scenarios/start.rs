@@ -29,6 +29,13 @@ fn the_first_write_waits_until_each_sentinel_has_replied() {
 #[test]
 fn the_first_write_does_not_wait_for_a_hung_sentinel() {
     let mut harness = just_connected();
+    harness.wait(200);
+    assert!(!harness.holds());
+}
+
+#[test]
+fn a_client_that_waits_for_a_hung_sentinel_asks_for_a_tick_in_time() {
+    let mut harness = just_connected();
     harness.run_for(210);
     assert!(!harness.holds());
 }

@@ -29,6 +29,8 @@ pub struct Coverage {
     pub follows: Share,
     /// Of the time in which the client has no master.
     pub known_limit: Share,
+    /// Of the time in which its node refuses writes.
+    pub known_refusal: Share,
     /// Of the seeds with Sentinels.
     pub counts_lost: Share,
     pub has_lost: Share,
@@ -65,6 +67,7 @@ impl Display for Coverage {
             (self.stays, "the time with a fault, the client must stay with its master"),
             (self.follows, "the time with a fault and Sentinels, it must use their master"),
             (self.known_limit, "the time without a master, only one deadline is right"),
+            (self.known_refusal, "the time with refused writes, their deadline is checked"),
         ];
         for (share, what) in times {
             writeln!(f, "During {} % of {what}.", share.percent())?;

@@ -71,8 +71,12 @@ impl Deadlines {
             }
             coverage.known_limit.add(time, shortest == longest);
             (shortest == longest).then_some(shortest)
+        } else if is_refusing(world) {
+            let is_known = knows_of_refusal(world);
+            coverage.known_refusal.add(time, is_known);
+            is_known.then_some(table.refused)
         } else {
-            is_refusing(world).then_some(table.refused)
+            None
         };
 
         let continued = self.certain.filter(|(before, _)| Some(*before) == limit);
@@ -162,12 +166,16 @@ impl Deadlines {
 
 /// True if the client's node refuses each write that it gets.
 fn is_refusing(world: &World) -> bool {
+    world.peer.as_ref().is_some_and(|peer| {
+        peer.is_refusing && world.nodes[peer.index].answers() && world.refusal(peer.index).is_some()
+    })
+}
+
+/// True if the client has got a refusal on its connection, or has had the time to get one.
+fn knows_of_refusal(world: &World) -> bool {
     let connection = world.machine.connection.as_ref();
     let has_waited = connection.is_some_and(|it| world.now >= it.since + FIRST_REPLICAS_MS);
-    world.peer.as_ref().is_some_and(|peer| {
-        let refuses = world.nodes[peer.index].answers() && world.refusal(peer.index).is_some();
-        refuses && peer.is_refusing && (peer.has_refused || has_waited)
-    })
+    has_waited || world.peer.as_ref().is_some_and(|peer| peer.has_refused)
 }
 
 /// True if an attempt to find a master could now end with this kind of outage.
