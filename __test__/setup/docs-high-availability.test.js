@@ -4,7 +4,17 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, lacksProxy, noProxy } = require('./site');
+const {
+  AS_OPERATOR,
+  ONE_PER_CORE,
+  ORIGINAL,
+  OURS,
+  SERVERS,
+  Site,
+  blocksOf,
+  lacksProxy,
+  noProxy
+} = require('./site');
 const { isLongRun } = require('../support/long-tests');
 
 const OLD = 'JAMBONES_REDIS_HOST=10.0.0.11 JAMBONES_REDIS_PORT=6379';
@@ -138,7 +148,7 @@ async function maintain(site) {
   assert.deepEqual(await site.ask(NEW, ['exists', 'after-backup'], ['exists', 'call:20000']), [0, 1]);
 }
 
-describe('docs/high-availability.md, while apps write and count', { concurrency: true }, () => {
+describe('docs/high-availability.md, while apps write and count', { concurrency: ONE_PER_CORE }, () => {
   it('migrates to three servers with TLS, and replaces a crashed master', { skip: lacksProxy }, async (t) => {
     const site = await oneRedis(t, 'redis-7.0');
     const { apps, stopProxyClient } = await migrate(site);

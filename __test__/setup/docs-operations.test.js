@@ -6,7 +6,17 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { checkResource, readYaml } = require('../support/yaml');
-const { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, noProxy, noSite } = require('./site');
+const {
+  AS_OPERATOR,
+  ONE_PER_CORE,
+  ORIGINAL,
+  OURS,
+  SERVERS,
+  Site,
+  blocksOf,
+  noProxy,
+  noSite
+} = require('./site');
 
 const FOLDER = path.join(__dirname, '../../docs/operations');
 const page = fs.readFileSync(`${FOLDER}.md`, 'utf8');
@@ -52,7 +62,7 @@ async function isRefusedAsOutdated(site, copy) {
   return commands[0];
 }
 
-describe('the deployment of docs/operations.md', { concurrency: true }, () => {
+describe('the deployment of docs/operations.md', { concurrency: ONE_PER_CORE }, () => {
   it('is set up and patched without a lost write', { skip: noSite }, async (t) => {
     const site = await setUp(t, 'redis-7.0');
     assert.match(

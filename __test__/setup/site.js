@@ -6,6 +6,7 @@ const assert = require('node:assert/strict');
 const { spawn, spawnSync } = require('node:child_process');
 const { once } = require('node:events');
 const fs = require('node:fs');
+const os = require('node:os');
 const path = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { host } = require('../../lib/connection/native/host');
@@ -29,6 +30,12 @@ const lacksProxy = lacksNamespaces || (!fs.existsSync('/usr/sbin/haproxy') && 'i
 // Reasons to skip a test. A site takes much CPU, so only the test that uses `lacksProxy` runs without LONG_TESTS.
 const noSite = lacksNamespaces || unlessLongRun;
 const noProxy = lacksProxy || unlessLongRun;
+
+/**
+ * The concurrency of tests whose sites have a proxy. Each such site can use a whole core of a slow machine, and a
+ * starved proxy finds no master, because its checks allow 500 ms for a TLS handshake.
+ */
+const ONE_PER_CORE = Math.max(2, os.availableParallelism());
 
 /** @returns {string[]} the shell commands of the section whose heading starts with this text */
 function blocksOf(page, heading) {
@@ -212,4 +219,15 @@ function follow(child) {
   };
 }
 
-module.exports = { AS_OPERATOR, ORIGINAL, OURS, SERVERS, Site, blocksOf, lacksProxy, noProxy, noSite };
+module.exports = {
+  AS_OPERATOR,
+  ONE_PER_CORE,
+  ORIGINAL,
+  OURS,
+  SERVERS,
+  Site,
+  blocksOf,
+  lacksProxy,
+  noProxy,
+  noSite
+};
