@@ -139,7 +139,7 @@ function nodeStep(files, { pattern, version, timeout, records }) {
     if (counts.passed + counts.failed + counts.skips.length === 0) throw new Error('no test has run');
     return counts;
   }
-  return { name: version ? `node ${version} --test` : 'node --test', execute };
+  return { name: version ? `JavaScript tests, Node.js ${version}` : 'JavaScript tests', execute };
 }
 
 module.exports = { lintSteps, nodeStep, rustSteps };
