@@ -6,7 +6,7 @@ const path = require('node:path');
 
 const MAX_REASON_LENGTH = 1000;
 
-/** The cache for downloads, shared by all clones. */
+/** The cache for downloads and generated files, shared by all clones. */
 function cacheFolder() {
   const base = process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache');
   return path.join(base, 'jambonz-redis-native');

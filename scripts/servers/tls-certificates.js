@@ -1,9 +1,11 @@
 'use strict';
 
 const { execFile } = require('node:child_process');
+const { createHash } = require('node:crypto');
 const fs = require('node:fs/promises');
 const path = require('node:path');
 const { promisify } = require('node:util');
+const { cached } = require('./cache');
 
 const run = promisify(execFile);
 
@@ -30,6 +32,9 @@ const CLUSTER_NAMES = Array.from(
 const CA_USAGE = 'keyUsage=critical,keyCertSign,cRLSign';
 const VALID_DAYS = 3650;
 
+/** @param {string} dir @param {string} name @returns {KeyPair} */
+const pairIn = (dir, name) => ({ key: path.join(dir, `${name}.key`), cert: path.join(dir, `${name}.crt`) });
+
 /** @param {string[]} args */
 async function openssl(args) {
   try {
@@ -48,7 +53,7 @@ async function openssl(args) {
  * @returns {Promise<KeyPair>} whose certificate does not exist yet
  */
 async function makeKey(dir, name, type) {
-  const pair = { key: path.join(dir, `${name}.key`), cert: path.join(dir, `${name}.crt`) };
+  const pair = pairIn(dir, name);
   const size = type === 'RSA' ? 'rsa_keygen_bits:2048' : 'ec_paramgen_curve:P-256';
   await openssl(['genpkey', '-algorithm', type, '-pkeyopt', size, '-out', pair.key]);
   return pair;
@@ -112,12 +117,8 @@ async function sign(pair, authority, extensions, validity = ['-days', `${VALID_D
   await fs.rm(folder, { recursive: true });
 }
 
-/**
- * Makes everything a TLS test needs, with the openssl program.
- * @param {string} dir an existing folder
- * @returns {Promise<Certificates>}
- */
-async function makeCertificates(dir) {
+/** @param {string} dir gets the files of all `Certificates` */
+async function generate(dir) {
   const [root, intermediate, serverKey, stranger] = await Promise.all([
     makeRoot(dir, 'ca'),
     makeKey(dir, 'intermediate', 'EC'),
@@ -130,12 +131,11 @@ async function makeCertificates(dir) {
     const pair = typeof own === 'string' ? await makeKey(dir, own, 'EC') : own;
     await sign(pair, intermediate, leafExtensions(names), validity);
     await fs.appendFile(pair.cert, await fs.readFile(intermediate.cert));
-    return pair;
   };
   const strangeClient = await makeKey(dir, 'strange-client', 'EC');
   const past = ['-startdate', '20190101000000Z', '-enddate', '20200101000000Z'];
   const future = ['-startdate', '20900101000000Z', '-enddate', '20950101000000Z'];
-  const [server, client, expired, notYetValid, wrongHost] = await Promise.all([
+  await Promise.all([
     makeLeaf(serverKey, [LOCAL_NAMES, ...CLUSTER_NAMES].join()),
     makeLeaf('client', 'DNS:client.test'),
     makeLeaf('expired', LOCAL_NAMES, past),
@@ -143,8 +143,30 @@ async function makeCertificates(dir) {
     makeLeaf('wrong-host', 'DNS:elsewhere.test'),
     sign(strangeClient, stranger, leafExtensions('DNS:client.test'))
   ]);
-  const leaves = { server, client, expired, notYetValid, wrongHost, strangeClient };
-  return { ca: root.cert, wrongCa: stranger.cert, ...leaves };
+}
+
+/**
+ * Provides everything that a TLS test needs. Generating it takes a second, so every caller gets a copy of the same files.
+ * @param {string} dir an existing folder
+ * @returns {Promise<Certificates>}
+ */
+async function makeCertificates(dir) {
+  const source = await fs.readFile(__filename);
+  const version = createHash('sha256').update(source).digest('hex').slice(0, 12);
+  const originals = await cached(`certificates-${version}`, generate);
+  for (const name of await fs.readdir(originals))
+    await fs.copyFile(path.join(originals, name), path.join(dir, name));
+
+  return {
+    ca: pairIn(dir, 'ca').cert,
+    wrongCa: pairIn(dir, 'wrong-ca').cert,
+    server: pairIn(dir, 'server'),
+    client: pairIn(dir, 'client'),
+    expired: pairIn(dir, 'expired'),
+    notYetValid: pairIn(dir, 'not-yet-valid'),
+    wrongHost: pairIn(dir, 'wrong-host'),
+    strangeClient: pairIn(dir, 'strange-client')
+  };
 }
 
 module.exports = { makeCertificates };
