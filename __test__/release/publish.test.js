@@ -14,9 +14,10 @@ const { textOf } = require('../consumers/docs');
 const { onlyRegistry, run } = require('../consumers/project');
 const { startRegistry } = require('../consumers/registry');
 const { noTerminal, shellInTerminal } = require('../support/in-terminal');
+const { unlessLongRun } = require('../support/long-tests');
 
 it('publishing resumes after an interruption, and asks for the second factor', {
-  skip: noTerminal
+  skip: noTerminal || unlessLongRun
 }, async (t) => {
   const cwd = temporaryFolder('publish-');
   const [, ...platforms] = await packAll(cwd);

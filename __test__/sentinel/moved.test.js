@@ -7,7 +7,7 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { clientFor, proxiesFor, sentinelsFor } = require('../support/fixtures');
-const { LONG } = require('../support/long-tests');
+const { LONG, longOnly } = require('../support/long-tests');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -76,7 +76,7 @@ describe('Sentinel addresses that move', { concurrency: true }, () => {
 
   for (const [what, count, others, choose] of [
     ['a lone Sentinel', 1, { sentinels: 1 }, (other) => other.sentinels],
-    ['a server that is no Sentinel', 1, { sentinels: 1 }, (other) => other.nodes],
+    ...longOnly(['a server that is no Sentinel', 1, { sentinels: 1 }, (other) => other.nodes]),
     [
       'another deployment in a minority',
       3,
