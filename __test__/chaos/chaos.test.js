@@ -40,9 +40,8 @@ it('when a master with lagging replicas is killed, lost writes are reported and 
   );
 });
 
-it('when the master hangs under open-loop load, no incrKey or decrKey is dropped', LONG, async () => {
+it('when the master hangs under open-loop load, each incrKey and decrKey counts once', LONG, async () => {
   const { counterError, counterLost, outOfOrder } = await chaos('stop');
-  // Each of the three apps may count one call of each helper twice, if the master stops between replicating it and replying.
-  assert.ok(counterError - counterLost <= 6, `the counters are off by ${counterError}`);
+  assert.equal(counterError, counterLost);
   assert.equal(outOfOrder, 0);
 });

@@ -80,7 +80,6 @@ async function evaluate({ client, workload, list }, { faultAt }, master, over) {
     outOfOrder: 0,
     counterError: 0,
     counterLost: 0,
-    counterRetried: 0,
     stale: 0,
     staleFor: 0,
     extras: judgeWaiting(waited, left, toShared(over)),

@@ -6,11 +6,6 @@ const { toObject } = require('../../scripts/servers/resp-client');
 
 /** @typedef {import('./types').Entry} Entry */
 
-/** A command that waits this long has waited for another master. */
-const OUTAGE_MS = 250;
-/** This long after the last reply, the client holds non-idempotent writes instead of sending them. */
-const SILENCE_MS = 50;
-
 /** @param {Entry} entry */
 const isAcknowledged = (entry) => entry.code === '';
 
@@ -49,20 +44,6 @@ function staleFields(writes, hash) {
 }
 
 /**
- * Counts the calls that were in flight when their master stopped replying. The helpers retry these, although
- * the master may have replicated them.
- * @param {Entry[]} calls
- * @param {Entry[]} entries
- */
-function inFlightAtOutage(calls, entries) {
-  const waitOf = (/** @type {Entry} */ { issued, settled }) => Number(settled) - issued;
-  const answered = entries.filter((entry) => waitOf(entry) < OUTAGE_MS);
-  const wasSent = (/** @type {Entry} */ { issued }) =>
-    answered.some((earlier) => earlier.issued <= issued && issued - earlier.issued < SILENCE_MS);
-  return calls.filter((call) => isAcknowledged(call) && waitOf(call) >= OUTAGE_MS && wasSent(call)).length;
-}
-
-/**
  * @param {Entry[]} entries of all apps
  * @param {{list: string[], hash: Record<string, string>, counters: Record<string, number>}} final `counters`: how many
  *   calls of each helper the master has counted
@@ -71,12 +52,10 @@ function checkSharedKeys(entries, { list, hash, counters }) {
   const writes = new Map(entries.map((entry) => [entry.id, entry]));
   let counterError = 0;
   let counterLost = 0;
-  let counterRetried = 0;
   for (const [helper, counted] of Object.entries(counters)) {
     const calls = entries.filter(({ kind, id }) => kind === 'counter' && id === helper);
     counterError += Math.abs(counted - calls.length);
     counterLost += Math.max(0, calls.filter(isAcknowledged).length - counted);
-    counterRetried += Math.min(Math.max(0, counted - calls.length), inFlightAtOutage(calls, entries));
   }
   const missing = entries.filter(
     (entry) => entry.kind === 'overwrite' && isAcknowledged(entry) && !(entry.id in hash)
@@ -85,8 +64,7 @@ function checkSharedKeys(entries, { list, hash, counters }) {
     outOfOrder: latePushes(writes, list) + staleFields(writes, hash),
     lost: missing.length + counterLost,
     counterError,
-    counterLost,
-    counterRetried
+    counterLost
   };
 }
 

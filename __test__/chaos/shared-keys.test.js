@@ -47,18 +47,3 @@ it('counts failed and repeated helper calls as errors, and only acknowledged one
     [1, 0]
   ]);
 });
-
-it('explains a repeated helper call only if it was in flight when the master stopped replying', () => {
-  const retried = (incrKey, ...times) => {
-    const entries = times.map(([issued, settled]) => write('counter', 'incrKey', issued, settled));
-    return check(entries, { counters: { incrKey } }).counterRetried;
-  };
-  const [answered, inFlight, held] = [
-    [0, 1],
-    [20, 2000],
-    [200, 2000]
-  ];
-  assert.equal(retried(3, answered, inFlight, held), 0);
-  assert.equal(retried(5, answered, inFlight, held), 1);
-  assert.equal(retried(3, answered, held), 0);
-});

@@ -53,7 +53,6 @@ function summarize(outcomes) {
     outOfOrder: sum('outOfOrder'),
     counterError: sum('counterError'),
     counterLost: sum('counterLost'),
-    counterRetried: sum('counterRetried'),
     twice: sum('twice'),
     failed: addUp(outcomes.map(({ failed }) => failed)),
     unsettled: sum('unsettled'),

@@ -57,17 +57,11 @@ const exactCounters = {
   holds: ({ counterError, counterLost }) => counterError === counterLost
 };
 
-/** @type {Check} a master that fails may have replicated a call without replying to it */
-const exactCountersExceptRetries = {
-  text: 'each incrKey and decrKey counts exactly once, or twice if it was in flight when the master failed',
-  holds: ({ counterError, counterLost, counterRetried }) => counterError === counterLost + counterRetried
-};
-
 const ALWAYS = [nothingTwice, nothingUnsettled, onlyMaybeExecuted];
 /** Planned failovers, and faults in which the master keeps its data. */
 const SAFE = [nothingLost, inOrder, exactCounters, ...ALWAYS];
 /** Writes that were acknowledged before the failover and never replicated may be lost, but must be reported. */
-const UNPLANNED = [lossReported, inOrder, exactCountersExceptRetries, ...ALWAYS];
+const UNPLANNED = [lossReported, inOrder, exactCounters, ...ALWAYS];
 
 /** @param {Check[]} targets @returns {Check[]} for a fault in which the Sentinels may abandon a promotion */
 const allowingResend = (targets) => targets.map((check) => (check === inOrder ? inOrderExceptResent : check));

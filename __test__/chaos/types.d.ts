@@ -155,8 +155,6 @@ export interface Outcome {
   counterError: number;
   /** The part of `counterError` that was acknowledged and is missing. It is included in `lost`. */
   counterLost: number;
-  /** The part of `counterError` that calls in flight at an outage explain, because the helpers retry them. */
-  counterRetried: number;
   /** When the lost ones were acknowledged, in ms after the fault. */
   lostAt?: { from: number; to: number };
   twice: number;

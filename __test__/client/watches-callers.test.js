@@ -181,8 +181,9 @@ describe('WATCH and EXEC in different functions', () => {
 
   /** In each case, the watched key `n` changes, and the server has forgotten the WATCH afterwards. */
   const CHANGES = {
-    'by a transaction of a helper': ({ incrKey }) => incrKey('n', 60),
-    'before a transaction of a helper': ({ incrKey }) => other.incr('n').then(() => incrKey('calls', 60))
+    'by a transaction of a helper': ({ createSet }) => createSet('n', ['x']),
+    'before a transaction of a helper': ({ createSet }) =>
+      other.incr('n').then(() => createSet('calls', ['x']))
   };
   for (const [when, change] of Object.entries(CHANGES))
     for (const key of ['n', 'elsewhere'])
@@ -194,30 +195,30 @@ describe('WATCH and EXEC in different functions', () => {
       });
 
   it("a change that a helper's transaction has met is not forgotten after a second WATCH", async (t) => {
-    const { client: watcher, incrKey } = helpersFor(t);
+    const { client: watcher, createSet } = helpersFor(t);
     await watcher.watch('n');
     await other.incr('n');
-    await incrKey('calls', 60);
+    await createSet('calls', ['x']);
     await watcher.watch('m');
     assert.equal(await setIn(watcher, 'elsewhere'), null);
   });
 
   it("UNWATCH forgets a change that a helper's transaction has met", async (t) => {
-    const { client: watcher, incrKey } = helpersFor(t);
+    const { client: watcher, createSet } = helpersFor(t);
     await watcher.watch('n');
-    await incrKey('n', 60);
+    await createSet('n', ['x']);
     await watcher.unwatch();
     assert.deepEqual(await setIn(watcher, 'elsewhere'), OK);
   });
 
   it('a WATCH does not expire before the next transaction of the application', async (t) => {
-    const { client: watcher, incrKey } = helpersFor(t);
+    const { client: watcher, createSet } = helpersFor(t);
     await watcher.watch('n');
     await setIn(watcher, 'elsewhere');
     await watcher.watch('n');
     outlastWatches(watcher);
-    await incrKey('calls', 60);
-    await incrKey('calls', 60);
+    await createSet('calls', ['x']);
+    await createSet('calls', ['x']);
     await other.incr('n');
     assert.equal(await setIn(watcher, 'n'), null);
   });

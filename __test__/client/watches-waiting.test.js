@@ -60,9 +60,9 @@ it('the time that a caller waits behind other transactions does not expire its W
 
 describe('while watched transactions wait for each other', { concurrency: true }, () => {
   it('a read of another key passes them, and a read of their key does not', async (t) => {
-    const { client, incrKey } = await setUp(t);
+    const { client, createSet } = await setUp(t);
     const { open, results } = await sendTransactions(client, 40);
-    incrKey('calls', 60);
+    createSet('calls', ['x']);
     client.unwatch();
     const dependent = client.get('k39');
     await client.get('other');
@@ -94,7 +94,7 @@ describe('while watched transactions wait for each other', { concurrency: true }
 
   const BEHIND_THEM = {
     nothing: () => {},
-    "a helper's transaction": ({ incrKey }) => incrKey('calls', 60),
+    "a helper's transaction": ({ createSet }) => createSet('calls', ['x']),
     UNWATCH: ({ client }) => client.unwatch()
   };
   for (const [what, send] of Object.entries(BEHIND_THEM))
@@ -131,12 +131,12 @@ describe('while watched transactions wait for each other', { concurrency: true }
   });
 
   it("a single caller's next WATCH does not abort its waiting transaction", async (t) => {
-    const { client, server, incrKey } = await setUp(t, { roundTrip: 100 });
+    const { client, server, createSet } = await setUp(t, { roundTrip: 100 });
     await client.watch('a');
-    incrKey('calls', 60);
+    createSet('calls', ['x']);
     const result = client.multi().set('a', 'mine').exec();
     client.watch('b');
-    await pollUntil(async () => (await server.cli('GET', 'calls')) === '1');
+    await pollUntil(async () => (await server.cli('EXISTS', 'calls')) === 1);
     await server.cli('SET', 'b', 'theirs');
     assert.deepEqual(await result, OK);
   });

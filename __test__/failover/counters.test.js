@@ -5,9 +5,10 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const createHelpers = require('../..');
-const { QUICK_SENTINELS, sentinelsFor } = require('../support/fixtures');
+const { QUICK_SENTINELS, proxiesFor, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
+const { pauseLeaderAfterPromotion } = require('./pause-leader');
 
 const CALL_INTERVAL_MS = 20;
 
@@ -54,6 +55,42 @@ describe('counters in a failover', { concurrency: true }, () => {
       );
     });
   }
+
+  it('a call counts once if the next master already has it', async (t) => {
+    const deployment = await sentinelsFor(t, QUICK_SENTINELS);
+    const { master, nodes } = deployment;
+    const { natMap, proxies } = await proxiesFor(t, [master]);
+    const { client, incrKey } = helpersFor(t, deployment, { natMap });
+    await client.ping();
+
+    const isReplicated = async (node) => (await node.cli('GET', 'calls')) === '2';
+    const meanwhile = async () => {
+      for (const node of nodes) await pollUntil(() => isReplicated(node));
+      master.kill();
+      await master.exited;
+    };
+    proxies[0].plannedReset = { arrives: true, meanwhile };
+    assert.deepEqual(await Promise.all([incrKey('calls'), incrKey('calls', 60)]), [1, 2]);
+    assert.equal(await client.get('calls'), '2');
+  });
+
+  it('no call waits for the announcement, or is skipped if the promotion is abandoned', async (t) => {
+    const deployment = await sentinelsFor(t, { replicas: 1 });
+    const { client, incrKey } = helpersFor(t, deployment);
+    assert.equal(await incrKey('calls'), 1);
+    await client.wait(1, 0);
+
+    const leader = await pauseLeaderAfterPromotion(deployment, client);
+    const over = nextEvent(client, 'failover');
+    assert.deepEqual(await Promise.all([incrKey('calls'), incrKey('calls')]), [2, 3]);
+    assert.equal(await incrKey('calls'), 4);
+    assert.equal(await deployment.master.cli('GET', 'calls'), '1');
+
+    leader.kill();
+    await over;
+    assert.equal(await incrKey('calls'), 5);
+    assert.equal(await deployment.master.cli('GET', 'calls'), '5');
+  });
 
   const safeguards = {
     'min-replicas-to-write': [['min-replicas-to-write 1'], {}],

@@ -1,7 +1,7 @@
 'use strict';
 
-// The server executes a command, and its reply is lost. A helper that counts or claims must report an error
-// and must not retry. All other helpers succeed.
+// The server executes a command, and its reply is lost. `differential-faults.test.js` compares all helpers with
+// realtimedb-helpers then. `retrieveByPatternSortedSet` must also not drop an item.
 
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
@@ -44,20 +44,6 @@ describe('after a lost reply', { skip: onIoredis && 'ioredis sends such commands
     assert.equal(codes.length, 1);
   }
 
-  const counting = [
-    ['incrKey', ['GET', 'k'], '1', 'k'],
-    ['decrKey', ['GET', 'k'], '-1', 'k'],
-    ['addKeyNx', ['GET', 'k'], 'v', 'k', 'v', 100],
-    ['pushBack', ['LLEN', 'k'], 1, 'k', 'v']
-  ];
-  for (const [helper, question, expected, ...args] of counting) {
-    it(`${helper} logs the error, resolves to undefined and is not retried`, async () => {
-      assert.equal(await helpers[helper](...args), undefined);
-      assertLogged();
-      assert.equal(await server.cli(...question), expected);
-    });
-  }
-
   it('retrieveByPatternSortedSet returns the items that it has removed', async () => {
     await server.cli('ZADD', 'queue', '1', '1:a', '2', '2:b', '3', '3:other');
     // The scan comes first and needs only one page here.
@@ -87,12 +73,6 @@ describe('after a lost reply', { skip: onIoredis && 'ioredis sends such commands
     await server.cli('CLIENT', 'KILL', 'ID', await waiting());
     await server.cli('CLIENT', 'UNPAUSE');
     assert.deepEqual([await taken, await server.cli('ZCARD', 'queue')], [['caller'], 0]);
-  });
-
-  it('createHash rejects', async () => {
-    await assert.rejects(helpers.createHash('h', { a: 1 }, 100), maybeExecuted);
-    assertLogged();
-    assert.deepEqual(await server.cli('HGETALL', 'h'), ['a', '1']);
   });
 
   it('updateCallStatus is retried, because it is idempotent', async () => {

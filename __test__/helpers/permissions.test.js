@@ -86,6 +86,10 @@ describe('an ACL user with the permissions that realtimedb-helpers needs', () =>
     }
     const log = (await server.cli('ACL', 'LOG', 128)).map(toObject);
     const courtesies = log.map(({ object }) => object.split('|')[0]).filter((object) => !more.has(object));
-    assert.deepEqual([...new Set(courtesies)].sort(), ['client', 'ping', 'role'], 'denied, and no harm');
+    assert.deepEqual(
+      [...new Set(courtesies)].sort(),
+      ['client', 'hmget', 'ping', 'role'],
+      'denied, and no harm'
+    );
   });
 });

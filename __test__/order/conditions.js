@@ -107,11 +107,9 @@ async function causeFaults(server, faults, random) {
   await Promise.all(plans.map(follow));
 }
 
-/** From Redis 7 on, DEBUG must be enabled, and older servers do not know that setting. */
+/** From Redis 7 on, DEBUG must be enabled. Older servers know neither that setting nor those for slow loading. */
 const startWithDebug = () =>
-  startRedis({ args: [...SLOW_LOADING, 'enable-debug-command yes'] }).catch(() =>
-    startRedis({ args: SLOW_LOADING })
-  );
+  startRedis({ args: [...SLOW_LOADING, 'enable-debug-command yes'] }).catch(() => startRedis());
 
 /** @type {(conditions: Conditions, random: Random) => Promise<Deployment>} */
 async function startStandalone({ roundTrip, waitReplicas, faults }, random) {

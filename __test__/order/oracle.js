@@ -5,6 +5,7 @@
 
 const { AsyncLocalStorage } = require('node:async_hooks');
 const { isDeepStrictEqual } = require('node:util');
+const { isRecordKey } = require('../support/record-key');
 const { DATABASES } = require('./requests');
 
 /** @typedef {import('./requests').Request} Request */
@@ -60,7 +61,7 @@ async function send(helpers, request) {
 
 /** @param {Request} request */
 const endsWatch = ({ kind, calls: [[name, , expiry]] }) =>
-  kind === 'transaction' || name === 'unwatch' || (name === 'incrKey' && expiry > 0);
+  kind === 'transaction' || name === 'unwatch' || name === 'createSet' || (name === 'incrKey' && expiry > 0);
 
 /** @param {Step} step */
 function wasExecuted({ request, outcome: { reply, error } }) {
@@ -73,6 +74,20 @@ function wasExecuted({ request, outcome: { reply, error } }) {
 const describeStep = ({ request: { kind, calls }, outcome: { reply, error } }) =>
   `${kind} ${JSON.stringify(calls)} -> ${error ? error.message : JSON.stringify(reply)}`;
 
+/** @type {Record<string, [string, ...number[]]>} */
+const READS = { hash: ['hgetall'], list: ['lrange', 0, -1], set: ['smembers'], string: ['get'] };
+
+/**
+ * Creates the key with the helpers' records in each database, so that DBSIZE does not depend on when they need it.
+ * @param {Helpers} helpers
+ */
+async function createRecordKeys(helpers) {
+  for (const database of DATABASES.toReversed()) {
+    await helpers.client.select(database);
+    await helpers.decrKeyIfExists('missing');
+  }
+}
+
 /**
  * @param {any} client
  * @returns {Promise<Record<string, unknown>>} all keys and their values
@@ -83,9 +98,9 @@ async function readData(client) {
   for (const database of DATABASES) {
     await client.select(database);
     for (const key of await client.keys('*')) {
-      const type = await client.type(key);
-      const read = type === 'list' ? ['lrange', key, 0, -1] : [type === 'hash' ? 'hgetall' : 'get', key];
-      data[`${database} ${key}`] = await client.call(...read);
+      if (isRecordKey(key)) continue;
+      const [command, ...args] = READS[await client.type(key)];
+      data[`${database} ${key}`] = await client.call(command, key, ...args);
     }
   }
   await client.select(0);
@@ -99,6 +114,7 @@ async function readData(client) {
  * @returns {Promise<string | undefined>} the first difference
  */
 async function findDifference(oracle, steps, data) {
+  await createRecordKeys(oracle);
   for (const [index, step] of steps.entries()) {
     if (!wasExecuted(step)) {
       if (endsWatch(step.request)) await oracle.client.unwatch();
@@ -115,4 +131,4 @@ async function findDifference(oracle, steps, data) {
   return key && `key ${key} is ${JSON.stringify(data[key])}\nin call order: ${JSON.stringify(expected[key])}`;
 }
 
-module.exports = { describeStep, findDifference, logger, readData, send, wasExecuted };
+module.exports = { createRecordKeys, describeStep, findDifference, logger, readData, send, wasExecuted };

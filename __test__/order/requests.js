@@ -69,6 +69,7 @@ function requestGenerator(random) {
     () => ['deleteKey', pick([hash, number])()],
     () => ['incrKey', number(), pick([0, 600])],
     () => ['decrKeyIfExists', number()],
+    () => ['createSet', 'set', [value()]],
     () => ['createHash', hash(), { field: value() }, pick([0, 600])],
     () => ['retrieveHash', hash()],
     () => ['pushBack', list(), value()],

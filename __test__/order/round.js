@@ -10,7 +10,7 @@ const { callLifetimes } = require('../../lib/options/environment');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { seeded } = require('../../scripts/servers/seeded');
 const { chooseConditions, startDeployment } = require('./conditions');
-const { findDifference, logger, readData, send, wasExecuted } = require('./oracle');
+const { createRecordKeys, findDifference, logger, readData, send, wasExecuted } = require('./oracle');
 const { SCRIPTS, requestGenerator } = require('./requests');
 
 /** @typedef {import('./oracle').Helpers} Helpers */
@@ -77,6 +77,7 @@ async function runRound(seed, createHelpers) {
     // ioredis sends a script again later if the server has refused its first call.
     for (const name of Object.keys(SCRIPTS))
       await send(helpers, { kind: 'command', calls: [[name, 'missing']] });
+    await createRecordKeys(helpers);
     let hasLostConnection = false;
     helpers.client.on('close', () => {
       hasLostConnection = conditions.failover === 'none';

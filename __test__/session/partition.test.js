@@ -9,6 +9,7 @@ const fs = require('node:fs');
 const net = require('node:net');
 const { describe, it } = require('node:test');
 const { setImmediate } = require('node:timers/promises');
+const createHelpers = require('../..');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { clientFor, redisFor, sentinelsFor } = require('../support/fixtures');
@@ -177,6 +178,19 @@ inOwnNetwork(network, () => {
       healNew();
       assert.deepEqual(await watched, ['OK', [[null, 'OK']]]);
     });
+  });
+
+  it("a helper's write is sent again without a proof, and the old socket cannot deliver it", async (t) => {
+    const users = ['app on >secret ~* +@all -client +client|id +client|list'];
+    const server = await redisFor(t, { users });
+    const login = { username: 'app', password: 'secret' };
+    const { client, pushBack } = createHelpers({ host: server.host, port: server.port, ...login, ...QUICK });
+    t.after(() => client.disconnect());
+
+    const { reply, port, healNew } = await partition(server, client, () => pushBack('list', 'a'));
+    healNew();
+    assert.equal(await reply, 1);
+    assert.equal(isOpen(port), false);
   });
 
   describe('without a proof, a write fails as maybe executed', { concurrency: true }, () => {

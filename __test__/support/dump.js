@@ -1,5 +1,7 @@
 'use strict';
 
+const { isRecordKey } = require('./record-key');
+
 /** Expiries are compared in steps of ten seconds, so that a slow machine does not turn 100 into 99. */
 const STEP_MS = 10_000;
 
@@ -24,11 +26,11 @@ async function describe(db, key) {
   return { type, value, expires: ttl < 0 ? 'never' : Math.ceil(ttl / STEP_MS) * (STEP_MS / 1000) };
 }
 
-/** Returns all keys of the server with their types, values and expiries. */
+/** Returns all keys of the server with their types, values and expiries, except the records that expire. */
 async function dump(db) {
   const keys = (await db.command('KEYS', '*')).sort();
   const entries = await Promise.all(keys.map(async (key) => [key, await describe(db, key)]));
-  return Object.fromEntries(entries);
+  return Object.fromEntries(entries.filter(([key, { expires }]) => !isRecordKey(key) || expires === 'never'));
 }
 
 module.exports = { dump };

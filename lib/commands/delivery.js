@@ -51,17 +51,18 @@ const UNCONDITIONAL_WRITES = new Set(
 );
 
 /**
- * The texts of scripts that may be replayed like unconditional writes.
- * @type {Set<unknown>}
+ * The texts of the package's own scripts, with the flags that EVAL has for them besides its usual ones.
+ * @type {Map<unknown, number>}
  */
-const REPLAYABLE_SCRIPTS = new Set();
+const SCRIPT_FLAGS = new Map();
 
 /**
- * Lets EVAL send this script to a promoted replica before the Sentinels confirm it.
+ * Declares that EVAL of this script may be retried, or be sent to a promoted replica before the Sentinels confirm it.
  * @param {string} lua
+ * @param {number} flags `IDEMPOTENT`, `REPLAYABLE` or both
  */
-function replayable(lua) {
-  REPLAYABLE_SCRIPTS.add(lua);
+function withScriptFlags(lua, flags) {
+  SCRIPT_FLAGS.set(lua, flags);
   return lua;
 }
 
@@ -145,7 +146,8 @@ function flagsForArguments({ flags, unsafeWith, reads }, args) {
     // A waiting command may load or delete functions and scripts. So a read of those must not pass it as KEYLESS.
     return name === 'function' || name === 'script' ? IDEMPOTENT : IDEMPOTENT | KEYLESS;
   }
-  if (flags & SCRIPT && REPLAYABLE_SCRIPTS.has(args[1])) return flags | REPLAYABLE;
+  const ownFlags = flags & SCRIPT ? SCRIPT_FLAGS.get(args[1]) : undefined;
+  if (ownFlags !== undefined) return flags | ownFlags;
   return unsafeWith?.(args) ? flags & ~(IDEMPOTENT | REPLAYABLE) : flags;
 }
 
@@ -175,7 +177,7 @@ module.exports = {
   commandInfo,
   deliveryFlags,
   flagsForArguments,
-  replayable,
   replyFlags,
-  withRetry
+  withRetry,
+  withScriptFlags
 };

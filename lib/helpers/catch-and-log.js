@@ -27,22 +27,27 @@ function catchAndLog(work, describe, fallback) {
 }
 
 /**
- * Like `catchAndLog`, for a helper that pops. If the command fails after its execution, for example with
- * `waitReplicas`, the helper still returns the item: serving a caller twice is better than dropping the call.
+ * Like `catchAndLog`, for a helper that pops or counts. If the command fails after its execution, for example
+ * with `waitReplicas`, the helper logs that and still returns the result. Serving a caller twice is better than
+ * dropping the call, and the apps cannot handle a counter that is undefined.
+ * @template {any[]} A
  * @template R
- * @param {(client: import('./types').Client, name: string) => Promise<any>} pop
- * @param {(reply: any) => R} toItem
- * @param {(name: string) => string} describe
+ * @param {(client: import('./types').Client, logger: import('./types').Logger, ...args: A) => Promise<any>}
+ *   write
+ * @param {(reply: any, client: import('./types').Client) => R} toResult
+ * @param {(...args: A) => string} describe
+ * @returns {(client: import('./types').Client, logger: import('./types').Logger, ...args: A) => Promise<R |
+ *   undefined>}
  */
-const popAndLog = (pop, toItem, describe) =>
-  catchAndLog(async (client, logger, /** @type {string} */ name) => {
+function returnIfExecuted(write, toResult, describe) {
+  return async (client, logger, ...args) => {
     try {
-      return toItem(await pop(client, name));
+      return toResult(await write(client, logger, ...args), client);
     } catch (/** @type {any} */ err) {
-      if (err?.reply === undefined) throw err;
-      logger.error(err, describe(name));
-      return toItem(err.reply);
+      logger.error(err, describe(...args));
+      return err?.reply === undefined || err.reply instanceof Error ? undefined : toResult(err.reply, client);
     }
-  }, describe);
+  };
+}
 
-module.exports = { catchAndLog, popAndLog };
+module.exports = { catchAndLog, returnIfExecuted };

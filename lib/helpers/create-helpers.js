@@ -11,11 +11,15 @@ const {
 } = require('../options/environment');
 const { WAITS_FOR_ANSWER } = require('../options/deadlines');
 const { deleteCall, retrieveCall, updateCallStatus } = require('./calls');
+const { decrKey, decrKeyIfExists, incrKey } = require('./counters');
 const { withHints, logEvents } = require('./log-events');
 const { describeUnknownVariable, unknownVariables } = require('./variables');
 
 const HELPERS = {
+  decrKey,
+  decrKeyIfExists,
   deleteCall,
+  incrKey,
   retrieveCall,
   ...require('./call-lists'),
   ...require('./ephemeral-gateways'),

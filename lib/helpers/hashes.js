@@ -2,6 +2,7 @@
 
 const { catchAndLog } = require('./catch-and-log');
 const { isEmpty, isOne } = require('./results');
+const { recordingScript, runOnce } = require('./run-once');
 
 // The script is atomic, so two writers cannot mix their fields. A later writer only renews the expiry, which
 // lets sbc-outbound find the Call-ID of its first attempt. EXPIRE runs first, so that an invalid expiry fails
@@ -12,6 +13,12 @@ if expiry ~= '' and redis.call('EXPIRE', key, expiry) == 1 or redis.call('EXISTS
 for i = 2, #ARGV, 1000 do redis.call('HSET', key, unpack(ARGV, i, math.min(i + 999, #ARGV))) end
 if expiry ~= '' then redis.call('EXPIRE', key, expiry) end
 return 1`;
+
+// A retry finds the hash that its first attempt has created, so it must remember that result.
+const CREATE_HASH_ONCE = recordingScript(`
+local function create()${CREATE_HASH}
+end
+result = math.max(create(), result or 0)`);
 
 /**
  * Converts a field value to one argument. An array would otherwise be flattened and shift the following
@@ -51,7 +58,9 @@ function createHash(client, logger, key, obj, expiry = 0) {
 async function createIfMissing(client, logger, key, expiry, fields) {
   if (!fields.length) return false;
   try {
-    const created = isOne(await client.eval(CREATE_HASH, 1, key, expiry, fields));
+    const args = [expiry, ...fields];
+    const plain = () => client.eval(CREATE_HASH, 1, key, args);
+    const created = isOne(await runOnce(client, logger, { script: CREATE_HASH_ONCE, key, args, plain }));
     if (!created) logger.info(`createHash: ${key} already exists`);
     return created;
   } catch (err) {

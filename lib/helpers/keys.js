@@ -1,16 +1,11 @@
 'use strict';
 
-const { replayable } = require('../commands/delivery');
 const { catchAndLog } = require('./catch-and-log');
-const { firstError, isOne } = require('./results');
+const { overwriting } = require('./counters');
+const { isOne } = require('./results');
 
 /** @typedef {string} Key */
 /** @typedef {number | string} Seconds a duration, which is a string if it comes from the environment */
-
-// A script makes EXISTS and DECR atomic. Otherwise the counter could expire between them and restart at -1.
-const DECREMENT_IF_EXISTS = replayable(`
-if redis.call('EXISTS', KEYS[1]) == 0 then return 0 end
-return redis.pcall('DECR', KEYS[1])`);
 
 const retrieveKey = catchAndLog(
   (client, _logger, /** @type {Key} */ key) => client.get(key),
@@ -19,7 +14,7 @@ const retrieveKey = catchAndLog(
 
 const addKey = catchAndLog(
   (client, _logger, /** @type {Key} */ key, /** @type {any} */ value, /** @type {Seconds} */ expires = 0) =>
-    expires ? client.set(key, value, 'EX', expires) : client.set(key, value),
+    overwriting(client, key, expires ? client.set(key, value, 'EX', expires) : client.set(key, value)),
   (key) => `addKey: error writing ${key}`
 );
 
@@ -32,30 +27,9 @@ const addKeyNx = catchAndLog(
 );
 
 const deleteKey = catchAndLog(
-  async (client, _logger, /** @type {Key} */ key) => isOne(await client.del(key)),
+  async (client, _logger, /** @type {Key} */ key) => isOne(await overwriting(client, key, client.del(key))),
   (key) => `deleteKey: error deleting ${key}`,
   false
 );
 
-const incrKey = catchAndLog(
-  async (client, logger, /** @type {Key} */ key, /** @type {Seconds} */ expires = 0) => {
-    if (!expires) return client.incr(key);
-    const results = await client.multi().incr(key).expire(key, expires).exec();
-    const error = firstError(results);
-    if (error) logger.error(error, `incrKey: error in the transaction on ${key}`);
-    return results?.[0][1];
-  },
-  (key) => `incrKey: error incrementing ${key}`
-);
-
-const decrKey = catchAndLog(
-  (client, _logger, /** @type {Key} */ key) => client.decr(key),
-  (key) => `decrKey: error decrementing ${key}`
-);
-
-const decrKeyIfExists = catchAndLog(
-  (client, _logger, /** @type {Key} */ key) => client.eval(DECREMENT_IF_EXISTS, 1, key),
-  (key) => `decrKeyIfExists: error decrementing ${key}`
-);
-
-module.exports = { addKey, addKeyNx, decrKey, decrKeyIfExists, deleteKey, incrKey, retrieveKey };
+module.exports = { addKey, addKeyNx, deleteKey, retrieveKey };

@@ -1,6 +1,6 @@
 'use strict';
 
-const { catchAndLog, popAndLog } = require('./catch-and-log');
+const { catchAndLog, returnIfExecuted } = require('./catch-and-log');
 
 /** @typedef {string} ListName */
 
@@ -9,8 +9,8 @@ const pushBack = catchAndLog(
   (name) => `pushBack: error appending to list ${name}`
 );
 
-const popFront = popAndLog(
-  (client, name) => client.lpop(name),
+const popFront = returnIfExecuted(
+  (client, _logger, /** @type {ListName} */ name) => client.lpop(name),
   (item) => item,
   (name) => `popFront: error popping from list ${name}`
 );

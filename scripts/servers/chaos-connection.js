@@ -73,6 +73,9 @@ class ProxyConnection {
     this.unanswered = [];
     this.readable = true;
     this.cutting = false;
+    /** @type {(() => void) | undefined} is called when a step that ends in a reset has all its replies */
+    this.onAnswered = undefined;
+    this.isResetting = false;
     this.closed = new Promise((resolve) => client.once('close', resolve));
     this.#wire();
   }
@@ -116,11 +119,38 @@ class ProxyConnection {
 
   /** @param {Buffer} chunk */
   #fromClient(chunk) {
+    if (this.isResetting) return;
+
+    let isStep = false;
     for (const { value } of this.#parse(this.requests, chunk)) {
-      const name = String(Array.isArray(value) ? value[0] : value);
-      this.unanswered.push(HANDSHAKE.has(name.toUpperCase()));
+      const isHandshake = HANDSHAKE.has(String(Array.isArray(value) ? value[0] : value).toUpperCase());
+      this.unanswered.push(isHandshake);
+      isStep ||= !isHandshake;
     }
-    this.toServer.push(chunk);
+
+    const reset = isStep ? this.proxy.takeStep() : undefined;
+    if (reset) this.#reset(reset, chunk);
+    else this.toServer.push(chunk);
+  }
+
+  /**
+   * @param {import('./chaos-proxy').Reset} reset
+   * @param {Buffer} chunk the step at which it happens
+   */
+  async #reset({ arrives, meanwhile }, chunk) {
+    this.isResetting = true;
+    this.upstream.removeAllListeners('close');
+    if (arrives) {
+      this.toServer.push(chunk);
+      await new Promise((resolve) => {
+        this.onAnswered = () => resolve(undefined);
+        this.upstream.once('close', resolve);
+      });
+    }
+
+    await meanwhile?.();
+    this.client.resetAndDestroy();
+    this.destroy();
   }
 
   /** @param {Buffer} chunk */
@@ -131,7 +161,9 @@ class ProxyConnection {
       return;
     }
     for (const { value, bytes } of values) this.#reply(value, bytes);
-    if (this.cutting && this.unanswered.length === 0) this.destroy();
+    if (this.unanswered.length > 0) return;
+    if (this.cutting) this.destroy();
+    this.onAnswered?.();
   }
 
   /**
@@ -142,6 +174,7 @@ class ProxyConnection {
   #reply(value, bytes) {
     const outOfBand = value instanceof Push;
     const handshake = outOfBand || this.unanswered.shift();
+    if (this.isResetting) return;
     if (!handshake && !this.cutting) this.cutting = this.proxy.takeReply();
     if (!this.cutting) this.toClient.push(this.proxy.rewriteReply(bytes));
   }

@@ -15,6 +15,15 @@ const { freePort } = require('./free-ports');
  * @typedef {'pass' | 'delay' | 'swallow' | 'cut-before-reply' | 'refuse'} Mode
  */
 
+/**
+ * A planned reset of a connection. A step is what a client writes at once, unless that is only a handshake or a
+ * heartbeat.
+ * @typedef {object} Reset
+ * @property {number} [after] the number of steps that pass first
+ * @property {boolean} arrives whether the server executes the step before the reset. Its replies are dropped
+ * @property {() => Promise<unknown>} [meanwhile] runs before the client notices the reset
+ */
+
 const MODES = new Set(['pass', 'delay', 'swallow', 'cut-before-reply', 'refuse']);
 const HOST = '127.0.0.1';
 
@@ -33,6 +42,8 @@ class ChaosProxy {
     this.delay = 0;
     /** Requests that are still answered before a cut; Infinity when none is planned. */
     this.requestsUntilCut = Number.POSITIVE_INFINITY;
+    /** @type {Reset | undefined} is cleared when it happens, which it cannot with TLS */
+    this.plannedReset = undefined;
     /** @type {(reply: Buffer) => Buffer} changes each reply, except with TLS */
     this.rewriteReply = (reply) => reply;
     /** Connections ever accepted. */
@@ -80,6 +91,13 @@ class ChaosProxy {
     if (this.requestsUntilCut-- > 0) return false;
     this.requestsUntilCut = Number.POSITIVE_INFINITY;
     return true;
+  }
+
+  /** @returns {Reset | undefined} the planned reset, if it is due at the step that has just arrived */
+  takeStep() {
+    const reset = this.plannedReset;
+    this.plannedReset = reset?.after ? { ...reset, after: reset.after - 1 } : undefined;
+    return reset?.after ? undefined : reset;
   }
 
   /** Closes all connections on both sides. New connections are still accepted. */

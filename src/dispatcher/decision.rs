@@ -45,13 +45,16 @@ impl Interrupted {
             };
         }
 
-        let next_node_decides = (is_failover || flags.intersects(Flags::HELPER | Flags::REPLAY))
-            && !flags.intersects(Flags::WATCHED | Flags::ADMIN | Flags::NO_RETRY);
-        if !flags.is_repeatable() && !next_node_decides {
+        // The apps do not check the result of a helper, so a failure does more harm there than a
+        // duplicate. The helpers therefore retry every write, as those of realtimedb-helpers do.
+        let allows_retry = !flags.intersects(Flags::WATCHED | Flags::ADMIN | Flags::NO_RETRY);
+        let is_retried = flags.is_repeatable() || (allows_retry && flags.contains(Flags::HELPER));
+        let next_node_decides = allows_retry && (is_failover || flags.contains(Flags::REPLAY));
+        if !is_retried && !next_node_decides {
             AfterLoss::MaybeExecuted
         } else if attempts >= MAX_ATTEMPTS {
             AfterLoss::TooManyAttempts
-        } else if flags.is_repeatable() {
+        } else if is_retried {
             AfterLoss::Retry
         } else {
             AfterLoss::AskNextNode
@@ -75,9 +78,7 @@ pub struct Executed {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum EarlierReply {
     Withheld,
-    /// No reply has arrived, and the next connection leads to the same server process.
-    LostOnSameServer,
-    LostOnOtherServer,
+    Lost,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -98,12 +99,8 @@ impl Executed {
         let retry =
             if flags.contains(Flags::WATCHED) { OnNextNode::Conflict } else { OnNextNode::Retry };
 
-        if reply != EarlierReply::Withheld {
-            // The helpers cannot pass an error to their callers, and a master that did not reply has almost never
-            // replicated the write. So they retry, as in realtimedb-helpers, unless the server is the same.
-            let helper_retries =
-                flags.contains(Flags::HELPER) && reply == EarlierReply::LostOnOtherServer;
-            let is_retried = is_missing || flags.is_repeatable() || helper_retries;
+        if reply == EarlierReply::Lost {
+            let is_retried = is_missing || flags.is_repeatable();
             return if is_retried { retry } else { OnNextNode::MaybeExecuted };
         }
 

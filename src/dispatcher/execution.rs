@@ -1,7 +1,6 @@
 //! What is known about the executions of a request that is not settled yet, or that may have to be replayed.
 
 use super::{Flags, Request};
-use crate::connection::ServerId;
 use crate::replication::{OffsetTracker, Position, Replicated};
 use crate::resp::Tape;
 
@@ -17,8 +16,8 @@ pub struct Execution {
     pub has_failed: bool,
     /// The request has failed, or a blocking pop has timed out. Either way, there is nothing to replicate.
     pub is_error: bool,
-    /// The server that was sent the request, if the connection was lost before the reply.
-    pub server: Option<ServerId>,
+    /// The connection was lost before the reply, so the request may not have been executed.
+    pub is_reply_lost: bool,
     /// `WAIT` has confirmed that enough replicas have the write.
     pub is_replicated: bool,
     pub is_counted_as_lost: bool,
@@ -32,7 +31,7 @@ impl Execution {
             reply: None,
             has_failed: false,
             is_error: false,
-            server: None,
+            is_reply_lost: false,
             is_replicated: false,
             is_counted_as_lost: false,
         }
@@ -75,7 +74,7 @@ impl Request {
     pub(super) fn select_execution(&mut self, tracker: &OffsetTracker) -> Option<Replicated> {
         let executions = &mut self.history.as_mut()?.executions;
         let replicated = |execution: &Execution| match tracker.has(&execution.position) {
-            Replicated::Yes if execution.server.is_some() => Replicated::Maybe,
+            Replicated::Yes if execution.is_reply_lost => Replicated::Maybe,
             other => other,
         };
         executions.sort_by_key(replicated);

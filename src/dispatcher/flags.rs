@@ -41,7 +41,7 @@ bitflags::bitflags! {
         const SUBSCRIPTION = 1 << 16;
         /// The write may be replayed if the promotion of its master is abandoned (`replay.rs`).
         const REPLAYABLE = 1 << 17;
-        /// A helper function sends the request. It is retried if the server has changed.
+        /// A helper function sends the request. It is retried even if it may have run.
         const HELPER = 1 << 18;
         /// The request is held like a write, but changes no data (`PUBLISH` and `WAIT`).
         const NO_DATA = 1 << 19;

@@ -43,7 +43,7 @@ impl Dispatcher {
         self.first_replicas.on_connection(change, replication, self.settings.replica_wait, now);
 
         // The data of the new node decides about withheld replies, and about the writes of an abandoned promotion.
-        self.resolve_executed(&connection, tape);
+        self.resolve_executed(tape);
         let replays = self.replay.take_replays(&self.tracker, self.restore.database(), now);
         for write in &replays {
             self.deadlines.add(write);
@@ -103,8 +103,8 @@ impl Dispatcher {
         }
     }
 
-    /// Detaches the current connection. Requests in flight are requeued if they are idempotent, or if the next
-    /// connection may show that they can be retried. The others are rejected.
+    /// Detaches the current connection. Requests in flight are requeued if they are retried, or if
+    /// the next connection may show that they can be. The others are rejected.
     pub fn detach(&mut self, cause: &str, tape: &mut Tape) {
         let Some(link) = self.link.take() else { return };
         let connection = link.connection();
@@ -148,7 +148,7 @@ impl Dispatcher {
             request.attempts += 1;
             let Request { flags, attempts, .. } = request;
             let facts = Interrupted { flags, attempts, may_have_run, is_failover };
-            retries.extend(self.resolve_interrupted(request, facts, connection, &message, tape));
+            retries.extend(self.resolve_interrupted(request, facts, &message, tape));
         }
 
         // Watches and internal requests end with their connection. The watches of a kept one have ended already.
@@ -211,12 +211,11 @@ impl Dispatcher {
         self.fail_waiting(codes, message, tape);
     }
 
-    /// Handles a request that was in flight on the lost `connection`. Returns the request if it may still be retried.
+    /// Handles a request that was in flight on the lost connection. Returns the request if it may still be retried.
     fn resolve_interrupted(
         &mut self,
         mut request: Request,
         facts: Interrupted,
-        connection: &Connection,
         message: &str,
         tape: &mut Tape,
     ) -> Option<Request> {
@@ -230,8 +229,7 @@ impl Dispatcher {
             }
             AfterLoss::AskNextNode => {
                 let execution = Execution::new(self.tracker.position(), self.restore.database());
-                request
-                    .add_execution(Execution { server: Some(connection.server_id()), ..execution });
+                request.add_execution(Execution { is_reply_lost: true, ..execution });
                 return Some(request);
             }
             AfterLoss::Conflict => self.queue.fail(request, &Failure::Conflict, tape),
@@ -255,7 +253,7 @@ impl Dispatcher {
 
     /// Decides about each unsettled request that an earlier connection has executed, or may have, now that the data of
     /// the next node is known.
-    fn resolve_executed(&mut self, connection: &Connection, tape: &mut Tape) {
+    fn resolve_executed(&mut self, tape: &mut Tape) {
         let executed = self.queue.take_executed();
         let mut withheld = Vec::new();
         let mut retries = Vec::new();
@@ -267,11 +265,8 @@ impl Dispatcher {
         for mut request in executed.into_iter().rev() {
             let Some(replicated) = request.select_execution(&self.tracker) else { continue };
             let Some(execution) = request.last_execution() else { continue };
-            let reply = match &execution.server {
-                _ if execution.reply.is_some() => EarlierReply::Withheld,
-                Some(server) if !server.serves(connection) => EarlierReply::LostOnOtherServer,
-                _ => EarlierReply::LostOnSameServer,
-            };
+            let reply =
+                if execution.reply.is_some() { EarlierReply::Withheld } else { EarlierReply::Lost };
 
             let flags = request.flags;
             let database = execution.database;

@@ -45,7 +45,7 @@ module.exports = {
     async run({ client, bindHelpers, server, key, expect }) {
       await client.watch('n');
       await server('SET', key('n'), 10);
-      expect(await bindHelpers().incrKey('other', 60), 1);
+      expect(await bindHelpers().createSet('other', ['x']), 1);
       expect(await client.multi().incr('n').exec(), null);
       expect(await server('GET', key('n')), '10');
     }

@@ -4,7 +4,9 @@ const { clearTimeout, performance, setTimeout } = require('../../clock');
 const {
   BLOCKING,
   MAX_DEADLINE_MS,
+  HELPER,
   IDEMPOTENT,
+  NO_RETRY,
   RENEWS_LOGIN,
   SELECT,
   USER_TIMEOUT,
@@ -329,9 +331,10 @@ class AuxConnection extends Connection {
     if (isConnectFailure && this.#owner.main().native.health().node) this.fallBackToMain();
 
     const isReturned = this.#state === 'failing' && (isConnectFailure || error.code === 'ERR_REDIS_CLOSED');
-    const canResend = () => error.executed === 'no' || (flags & (IDEMPOTENT | BLOCKING_POP)) !== 0;
+    const isRetried = flags & (IDEMPOTENT | BLOCKING_POP) || (flags & (HELPER | NO_RETRY)) === HELPER;
+    const canResend = error.executed === 'no' || isRetried;
     // An AUTH that renews the login may have an older token than the main connection, so it is not moved.
-    if (isReturned && canResend() && !('reply' in error) && !(flags & RENEWS_LOGIN))
+    if (isReturned && canResend && !('reply' in error) && !(flags & RENEWS_LOGIN))
       this.#returned.push(request);
     else super.fail(pending, error, this.#owner.isClosing() ? this.#owner.main().ended : this.ended);
   }

@@ -49,7 +49,8 @@ function commandError(index, cause, command, replies) {
   const message = before ? `${command.toUpperCase()} ${before}: ${cause}${after}` : cause;
   const error = new Type(message, code, executed, command);
   // The reply is not enumerable, because it is the application's data and errors are logged.
-  return replies === undefined ? error : Object.defineProperty(error, 'reply', { value: replies.at(-1) });
+  if (replies === undefined) return error;
+  return Object.defineProperty(error, 'reply', { value: replies.at(-1), writable: true });
 }
 
 module.exports = { commandError };

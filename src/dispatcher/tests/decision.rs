@@ -21,7 +21,7 @@ fn a_request_in_flight_on_a_lost_connection() {
         (SET, [Retry, Retry, Retry, TooManyAttempts]),
         (INCR, [Retry, MaybeExecuted, AskNextNode, TooManyAttempts]),
         (PUBLISH, [Retry, MaybeExecuted, AskNextNode, TooManyAttempts]),
-        (HELPER_INCR, [Retry, AskNextNode, AskNextNode, TooManyAttempts]),
+        (HELPER_INCR, [Retry, Retry, Retry, TooManyAttempts]),
         (INCR | Flags::REPLAY, [Retry, AskNextNode, AskNextNode, TooManyAttempts]),
         (HELPER_INCR | Flags::NO_RETRY, [Retry, MaybeExecuted, MaybeExecuted, MaybeExecuted]),
         (CONFIG, [Retry, MaybeExecuted, MaybeExecuted, MaybeExecuted]),
@@ -48,7 +48,7 @@ fn a_request_that_cannot_have_run_has_the_same_limit_unless_it_blocks() {
 
 #[test]
 fn a_request_that_an_earlier_node_has_executed_or_may_have() {
-    use EarlierReply::{LostOnOtherServer, LostOnSameServer, Withheld};
+    use EarlierReply::{Lost, Withheld};
     use OnNextNode::{Conflict, Deliver, MaybeExecuted, Retry};
     let usual = |flags, reply| Executed {
         flags,
@@ -64,10 +64,8 @@ fn a_request_that_an_earlier_node_has_executed_or_may_have() {
 
     // The columns: the next node lacks the execution; it may have it; it has it.
     for (facts, [missing, maybe, present]) in [
-        (usual(INCR, LostOnOtherServer), [Retry, MaybeExecuted, MaybeExecuted]),
-        (usual(SET, LostOnSameServer), [Retry, Retry, Retry]),
-        (usual(HELPER_INCR, LostOnOtherServer), [Retry, Retry, Retry]),
-        (usual(HELPER_INCR, LostOnSameServer), [Retry, MaybeExecuted, MaybeExecuted]),
+        (usual(INCR, Lost), [Retry, MaybeExecuted, MaybeExecuted]),
+        (usual(SET, Lost), [Retry, Retry, Retry]),
         (usual(READ, Withheld), [Retry, Retry, Deliver]),
         (usual(SET, Withheld), [Retry, Retry, Deliver]),
         (usual(INCR, Withheld), [Retry, Deliver, Deliver]),

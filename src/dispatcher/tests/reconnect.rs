@@ -74,15 +74,13 @@ fn a_request_is_rejected_when_its_tenth_connection_is_lost() {
 }
 
 #[test]
-fn a_helper_retries_only_on_another_server_process() {
-    for (process, sent, settled) in
-        [("process", "", "incr n = MAYBE_EXECUTED"), ("restarted", "incr n", "")]
-    {
+fn a_helper_retries_whether_or_not_the_server_is_the_same() {
+    for process in ["process", "restarted"] {
         let mut harness = Harness::standalone();
         harness.submit(&[("incr n", HELPER_INCR)]);
         harness.connect(0, process, "role:master");
-        assert_eq!((harness.sent(), harness.settled()), (sent.into(), settled.into()));
-        assert_eq!(harness.client.load().counters.retried, u64::from(!sent.is_empty()));
+        assert_eq!((harness.sent(), harness.settled()), ("incr n".into(), String::new()));
+        assert_eq!(harness.client.load().counters.retried, 1);
     }
 }
 

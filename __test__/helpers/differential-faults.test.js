@@ -1,0 +1,136 @@
+'use strict';
+
+// Runs every helper beside realtimedb-helpers, and loses the connection at each step of the helper. The result
+// and the data must be those of an undisturbed call, or ones that realtimedb-helpers also has after that fault.
+
+const assert = require('node:assert/strict');
+const { after, before, describe, it, mock } = require('node:test');
+const { inspect, isDeepStrictEqual } = require('node:util');
+const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { startRedis } = require('../../scripts/servers/redis-server');
+const { CALLS } = require('../support/cases/every-helper');
+const { onIoredis, ours, rdh } = require('../support/implementations');
+const { outcomeOf } = require('../support/outcome');
+const { RecordingLogger } = require('../support/recording-logger');
+
+const NOW_MS = 1_800_000_000_000;
+
+const GATEWAY_FIELDS = ['carrier', String(NOW_MS / 1000 + 30), 'expired', '1'];
+const UNCLEANED_GATEWAY = ['eph-gw-ip:10.0.0.1', GATEWAY_FIELDS, false];
+
+/** Each helper finds data that it changes, and more of it than one call may take. */
+const SEEDS = [
+  [/^(?:retrieve|delete|incr|decr)Key/, [['SET', 'k', 5]]],
+  [/SortedSet($|[A-Z])|^sortedSet/, [['ZADD', 'k', 1, '1:first', 2, '2:second']]],
+  [/Set$/, [['SADD', 'k', 'SECRET', 'other']]],
+  [/^retrieveHash/, [['HSET', 'k', 'field', 'value']]],
+  [/List$|^(?:getListPosition|pushBack|popFront)/, [['RPUSH', 'k', 'SECRET', 'second']]],
+  [/^getCallCount/, [['MSET', 'incalls:account:acct', 1, 'outcalls:account:acct', 2]]],
+  [/^listQueues/, [['RPUSH', 'queue:acct:q', 'first']]],
+  [/^listSortedSets/, [['ZADD', 'queue:acct:q', 1, '1:first']]],
+  [/^listConferences/, [['HSET', 'conf:acct:c', 'field', 'value']]],
+  [/Gateway/, [['HSET', 'eph-gw-ip:10.0.0.1', ...GATEWAY_FIELDS]]],
+  [
+    /Call/,
+    [
+      ['HSET', 'call:acct:sid', 'callSid', 'sid'],
+      ['ZADD', 'active-call-sids', 1, 'call:acct:sid', 2, 'call:other:expired']
+    ]
+  ]
+];
+
+const byText = (call) => [inspect(call, { breakLength: Number.POSITIVE_INFINITY }), call];
+const CASES = new Map(CALLS.map(([, ...call]) => byText(call)));
+
+const FAULTS = {
+  'a reset before the request arrives': () => ({ arrives: false }),
+  'a reset before the reply': () => ({ arrives: true }),
+  'a restart of the server before the reply': (server) => ({
+    arrives: true,
+    meanwhile: () => server.restart()
+  })
+};
+
+/** Starts a server that keeps its data through a restart, and the helpers of one implementation behind a proxy. */
+async function startSide(implementation) {
+  const server = await startRedis({ args: ['appendonly yes', 'appendfsync no'] });
+  const proxy = await startProxy({ target: server });
+  const logger = new RecordingLogger();
+  const helpers = implementation({ host: proxy.host, port: proxy.port, retryStrategy: () => 5 }, logger);
+  const stop = () => Promise.all([helpers.client.disconnect(), proxy.stop(), server.stop()]);
+  return { server, proxy, helpers, logger, stop, db: { command: (...args) => server.cli(...args) } };
+}
+
+/** Returns the result of a call and the data after it. Expiries only count as present, because time passes. */
+async function run(side, call, reset) {
+  const [name] = call;
+  const awaitingLateCommands = async (...args) => {
+    side.proxy.plannedReset = reset;
+    try {
+      return await side.helpers[name](...args);
+    } finally {
+      // The original sends EXPIRE after it has returned. This read runs after such a command and its retry.
+      await side.helpers.client.ping();
+    }
+  };
+
+  const seed = SEEDS.find(([names]) => names.test(name))?.[1];
+  const helpers = { [name]: awaitingLateCommands };
+  const { results, state } = await outcomeOf({ ...side, helpers }, { seed, calls: [call] });
+  // The value of this lock is random in this package, and fixed in realtimedb-helpers.
+  if (state['purge-calls-lock']) state['purge-calls-lock'].value = 'locked';
+  const data = Object.entries(state).map(([key, { value, expires }]) => [key, value, expires !== 'never']);
+  return { result: results[0], data };
+}
+
+/** Returns the outcomes of a call with the fault at its first step, at its second, and so on. */
+async function runWithFaultAtEachStep(side, call, fault) {
+  const outcomes = [];
+  for (let step = 0; ; step++) {
+    const outcome = await run(side, call, { after: step, ...fault(side.server) });
+    const hasHappened = side.proxy.plannedReset === undefined;
+    side.proxy.plannedReset = undefined;
+    if (!hasHappened) return { outcomes, undisturbed: outcome };
+    outcomes.push(outcome);
+  }
+}
+
+function assertAmong(actual, allowed, what) {
+  const isAllowed = allowed.some((one) => isDeepStrictEqual(one, actual));
+  assert.ok(isAllowed, `${what} is ${inspect(actual)}, but not one of ${inspect(allowed, { depth: 4 })}`);
+}
+
+before(() => mock.method(Date, 'now', () => NOW_MS));
+after(() => mock.restoreAll());
+
+for (const [title, fault] of Object.entries(FAULTS)) {
+  describe(title, { skip: onIoredis && 'ioredis retries every command' }, () => {
+    let sides;
+    before(async () => {
+      sides = await Promise.all([rdh, ours].map(startSide));
+      await Promise.all(sides.map(({ helpers }) => helpers.client.ping()));
+    });
+    after(() => Promise.all(sides.map(({ stop }) => stop())));
+
+    for (const [text, call] of CASES) {
+      it(text, async () => {
+        const [theirs, own] = await Promise.all(sides.map((it) => runWithFaultAtEachStep(it, call, fault)));
+        assert.ok(theirs.outcomes.length > 0 && own.outcomes.length > 0);
+        assert.notEqual(own.undisturbed.result.resolved, undefined);
+
+        const allowed = [own.undisturbed, ...theirs.outcomes];
+        const results = allowed.map(({ result }) => result);
+        const states = allowed.map(({ data }) => data);
+        // The first of two exemptions: a retry of the purge finds its entries removed, and does not count them.
+        if (call[0] === 'purgeCalls' && fault().arrives) results.push({ resolved: 0 });
+        // If the restart is slow, a read leaves the removal of an expired entry to the next read.
+        if (call[0] === 'queryEphemeralGateways' && fault().meanwhile) states.push([UNCLEANED_GATEWAY]);
+
+        for (const [step, { result, data }] of own.outcomes.entries()) {
+          assertAmong(result, results, `at step ${step}, the result`);
+          assertAmong(data, states, `at step ${step}, the data`);
+        }
+      });
+    }
+  });
+}

@@ -1,0 +1,226 @@
+'use strict';
+
+// The counters count each call exactly once, in whichever order the calls and their retries reach the server.
+// `__test__/order/counters.test.js` checks the same under random faults.
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { describe, it } = require('node:test');
+const createHelpers = require('../..');
+const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { isRecordKey } = require('../support/record-key');
+const { redisFor } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
+const { RecordingLogger } = require('../support/recording-logger');
+
+const LOST_REPLY = { arrives: true };
+
+const times = (count, call) => Promise.all(Array.from({ length: count }, call));
+const upTo = (count) => Array.from({ length: count }, (_, i) => i + 1);
+
+async function setUp(t, options, serverOptions) {
+  const server = await redisFor(t, serverOptions);
+  const proxy = await startProxy({ target: server });
+  const logger = new RecordingLogger();
+  const helpers = createHelpers({ host: proxy.host, port: proxy.port, ...options }, logger);
+  t.after(() => Promise.all([helpers.client.disconnect(), proxy.stop()]));
+  await once(helpers.client, 'ready');
+
+  const recordKeys = async () => (await server.cli('KEYS', '*')).filter(isRecordKey);
+  const notices = () => logger.lines.info.filter(([line]) => /refuses a script/.test(line));
+  return { ...helpers, server, proxy, logger, recordKeys, notices };
+}
+
+describe('after lost replies', () => {
+  it('each call gets the result of its first attempt', async (t) => {
+    const { incrKey, decrKey, decrKeyIfExists, proxy, server } = await setUp(t);
+    proxy.plannedReset = LOST_REPLY;
+    const calls = [decrKeyIfExists('n'), incrKey('n'), incrKey('n', 60), decrKeyIfExists('n'), decrKey('m')];
+    assert.deepEqual(await Promise.all(calls), [0, 1, 2, 1, -1]);
+    assert.deepEqual(await server.cli('MGET', 'n', 'm'), ['1', '-1']);
+    assert.equal(proxy.accepted, 2);
+  });
+
+  it('a retry of an earlier write to the same key undoes no later one', async (t) => {
+    const { proxy, server, ...h } = await setUp(t);
+    proxy.plannedReset = LOST_REPLY;
+    await Promise.all([
+      ...[h.addKey('set', 5), h.incrKey('set')],
+      ...[h.deleteKey('deleted'), h.incrKey('deleted')],
+      ...[h.deleteKey('hash'), h.createHash('hash', { a: 1 })],
+      ...[h.addToSortedSet('queue', 'caller'), h.retrieveFromSortedSet('queue')]
+    ]);
+    assert.deepEqual(await server.cli('MGET', 'set', 'deleted'), ['6', '1']);
+    assert.deepEqual([await server.cli('EXISTS', 'hash'), await server.cli('EXISTS', 'queue')], [1, 0]);
+
+    proxy.plannedReset = LOST_REPLY;
+    assert.equal(await h.incrKey('set'), 7);
+  });
+
+  it('a call counts again if FLUSHALL has erased its first attempt', async (t) => {
+    const { incrKey, proxy, server } = await setUp(t);
+    await incrKey('n');
+    proxy.plannedReset = { arrives: true, meanwhile: () => server.cli('FLUSHALL') };
+    assert.deepEqual(await times(2, () => incrKey('n')), [1, 2]);
+    assert.equal(await server.cli('GET', 'n'), '2');
+  });
+
+  it("retry: 'never' prevents the retry of every helper", async (t) => {
+    const { incrKey, pushBack, proxy, server, logger } = await setUp(t, { retry: 'never' });
+    proxy.plannedReset = { arrives: false };
+    assert.deepEqual(await Promise.all([incrKey('n'), pushBack('list', 'a')]), [undefined, undefined]);
+    assert.equal(logger.lines.error.filter(([{ code }]) => code === 'ERR_REDIS_MAYBE_EXECUTED').length, 2);
+    assert.equal(await server.cli('DBSIZE'), 0);
+  });
+});
+
+it('a copy that a proxy delivers after many later calls does not count', async (t) => {
+  const { client, incrKey, proxy, server } = await setUp(t);
+  const [old] = proxy.open;
+  const late = [];
+  old.toServer.push = (chunk) => chunk && late.push(chunk);
+  const first = incrKey('n');
+  await pollUntil(() => late.length > 0);
+  old.client.resetAndDestroy();
+  assert.equal(await first, 1);
+  await times(500, () => incrKey('n'));
+  await times(500, () => incrKey('n'));
+
+  old.upstream.write(Buffer.concat(late));
+  await once(old.upstream, 'data');
+  old.upstream.destroy();
+  assert.deepEqual([await client.get('n'), await server.cli('GET', 'n')], ['1001', '1001']);
+});
+
+it('a call that reconnectOnError sends again after later ones is not skipped', async (t) => {
+  const { incrKey, server } = await setUp(t, { reconnectOnError: () => 2 });
+  await server.cli('SET', 'early', 'not a number');
+  const early = incrKey('early');
+  for (const count of upTo(3)) assert.equal(await incrKey('late'), count);
+  await server.cli('SET', 'early', 10);
+  assert.equal(await early, 11);
+});
+
+it('no call is skipped while a blocking command moves the calls to another connection and back', async (t) => {
+  const { client, incrKey, server } = await setUp(t);
+  const calls = [];
+  for (let round = 0; round < 5; round++) {
+    calls.push(incrKey('n'));
+    const blocked = client.blpop('jobs', 0);
+    calls.push(incrKey('n'), incrKey('n'));
+    await Promise.all([blocked, client.rpush('jobs', 'job')]);
+  }
+  assert.deepEqual(await Promise.all(calls), upTo(15));
+  assert.equal(await server.cli('GET', 'n'), '15');
+});
+
+it('the records are one key that expires, and that shrinks after a burst', async (t) => {
+  const { incrKey, server, recordKeys } = await setUp(t, { keyPrefix: 'app:' });
+  await incrKey('n');
+  const [key] = await recordKeys();
+  assert.ok(key.startsWith('app:') && (await server.cli('TTL', key)) > 3000);
+
+  await times(400, () => incrKey('n'));
+  await server.cli('EXPIRE', key, 100);
+  for (let call = 0; call < 300; call++) await incrKey('n');
+  assert.deepEqual(await recordKeys(), [key]);
+  assert.ok((await server.cli('TTL', key)) > 3000);
+  assert.equal(await server.cli('HLEN', key), 100);
+});
+
+it('a counter above 2^53 has the same result as with INCR', async (t) => {
+  for (const stringNumbers of [false, true]) {
+    const { client, incrKey, proxy } = await setUp(t, { stringNumbers });
+    for (const start of [
+      '999999999999998',
+      '9007199254740990',
+      '9007199254740991',
+      '9007199254740992',
+      '9223372036854775806'
+    ]) {
+      await client.mset('plain', start, 'n', start);
+      const expected = await client.incr('plain');
+      proxy.plannedReset = LOST_REPLY;
+      assert.equal(await incrKey('n'), expected);
+    }
+  }
+});
+
+it('with waitReplicas, a call that no replica confirms logs that, and returns the counter', async (t) => {
+  const { incrKey, decrKey, decrKeyIfExists, logger } = await setUp(t, { waitReplicas: 1, waitTimeout: 20 });
+  const calls = [incrKey('n'), incrKey('n', 60), incrKey('n', 'invalid'), decrKey('n'), decrKeyIfExists('n')];
+  assert.deepEqual(await Promise.all(calls), [1, 2, 3, 2, 1]);
+  const codes = logger.lines.error.map(([{ code }]) => code);
+  assert.deepEqual(codes, Array(5).fill('ERR_REDIS_NOT_REPLICATED'));
+});
+
+describe('a server that refuses the script or its key gets plain commands, in call order', () => {
+  const withRules = (rules) => ({
+    options: { username: 'app', password: 'secret' },
+    server: { users: [`app on >secret ${rules}`] }
+  });
+  const SERVERS = {
+    'the ACL denies scripts': withRules('~* +@all -@scripting'),
+    'the ACL denies the key': withRules('~n +@all'),
+    'the ACL denies HMGET': withRules('~* +@all -hmget'),
+    'the ACL denies HSET': withRules('~* +@all -hset'),
+    'the ACL denies EXPIRE': withRules('~* +@all -expire'),
+    'EVAL is renamed': { server: { args: ['rename-command EVAL ""'] } },
+    'all keys must have one slot': {
+      server: { args: ['cluster-enabled yes'] },
+      async prepare(server) {
+        await server.cli('CLUSTER', 'ADDSLOTS', ...Array(16_384).keys());
+        await pollUntil(async () => /cluster_state:ok/.test(await server.cli('CLUSTER', 'INFO')));
+      }
+    }
+  };
+
+  for (const [title, { options, server: serverOptions, prepare }] of Object.entries(SERVERS)) {
+    it(title, async (t) => {
+      const { incrKey, decrKey, proxy, server, logger, notices, recordKeys } = await setUp(
+        t,
+        options,
+        serverOptions
+      );
+      await prepare?.(server);
+
+      // The calls continue while the first refusals arrive.
+      await proxy.setMode('delay', 10);
+      const calls = [];
+      const timer = setInterval(() => calls.push(incrKey('n'), incrKey('n'), decrKey('n')), 1);
+      t.after(() => clearInterval(timer));
+      await pollUntil(() => notices().length > 0 && calls.length > 300);
+      clearInterval(timer);
+      const expected = upTo(calls.length / 3).flatMap((count) => [count, count + 1, count]);
+      assert.deepEqual(await Promise.all(calls), expected);
+
+      await server.cli('CONFIG', 'RESETSTAT');
+      await incrKey('n');
+      assert.doesNotMatch(await server.cli('INFO', 'everything'), /cmdstat_eval|errorstat_/);
+      assert.deepEqual([notices().length, logger.lines.error, await recordKeys()], [1, [], []]);
+    });
+  }
+});
+
+describe('the script stays in use after an error that a plain command gets too', () => {
+  const CAUSES = {
+    'a value that is not a number': ['SET other text', 'DEL other'],
+    'a key of another type': ['RPUSH other item', 'DEL other'],
+    'full memory': ['CONFIG SET maxmemory 1', 'CONFIG SET maxmemory 0'],
+    'a key that the ACL denies': ['ACL SETUSER default resetkeys ~n ~redis-native:*', 'PING']
+  };
+  for (const [title, [begin, end]] of Object.entries(CAUSES)) {
+    it(title, async (t) => {
+      const { client, incrKey, proxy, server, logger, notices } = await setUp(t);
+      await server.cli(...begin.split(' '));
+      assert.equal(await incrKey('other'), undefined);
+      const plainError = await client.incr('other').catch((error) => error);
+      assert.equal(logger.lines.error.length, 1);
+      assert.ok(logger.lines.error[0][0].message.includes(plainError.message));
+
+      await server.cli(...end.split(' '));
+      proxy.plannedReset = LOST_REPLY;
+      assert.deepEqual([await incrKey('n'), notices()], [1, []]);
+    });
+  }
+});

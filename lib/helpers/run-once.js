@@ -1,0 +1,183 @@
+'use strict';
+
+// Lets a helper's write take effect exactly once, although the client retries it after a lost connection.
+//
+// Each call has a number, and uses a slot: a field of a hash that belongs to the helpers object. The script of the
+// write stores the number and the result in that slot, so they are replicated together with the write. A retry finds
+// its number there, and returns the result. A slot is reused only after its call has settled, so calls may reach the
+// server in any order, and a higher number in the slot identifies a late copy from an old connection.
+
+const { randomUUID } = require('node:crypto');
+const { IDEMPOTENT, withScriptFlags } = require('../commands/delivery');
+
+/** @typedef {import('./types').Client} Client */
+/** @typedef {import('./types').Logger} Logger */
+/**
+ * @typedef {object} Write
+ * @property {string} [script] the result of `recordingScript`; without it, the write is always plain
+ * @property {unknown} key
+ * @property {unknown[]} args
+ * @property {() => Promise<unknown>} plain sends the same write without a record
+ */
+
+const RECORDS_PREFIX = 'redis-native:results:';
+/** The records expire this long after the last call. A later retry counts as a new call. */
+const RECORDS_TTL_SECONDS = 3600;
+/** After a burst, each call deletes one free slot until this many are left. */
+const MAX_FREE_SLOTS = 100;
+
+/**
+ * These errors concern the data, the state of the server, or the connection of a proxy to it. Any other error reply
+ * may mean that the server does not allow the script: ACLs, proxies and managed services each have their own texts.
+ */
+const NOT_ABOUT_SCRIPT = new RegExp(
+  [
+    /\bWRONGTYPE\b|not an integer|overflow|invalid expire/,
+    /\b(?:BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|MISCONF|NOAUTH|NOREPLICAS|OOM|READONLY|TRYAGAIN)\b/,
+    /\b(?:[Cc]onnection|upstream|timed out|timeout)\b/
+  ]
+    .map(({ source }) => source)
+    .join('|')
+);
+
+/**
+ * Builds the script of a write. It replies with the result and, if the record could not be stored, with the reason.
+ * After the write, it never fails.
+ * @param {string} body Lua code that sets `result`, or returns an error. In a retry, `result` is already set. The
+ *   code finds its key in KEYS[1], and its arguments in ARGV
+ * @param {number} [flags] `REPLAYABLE`, if the write need not wait for the announcement of a failover
+ */
+function recordingScript(body, flags = 0) {
+  const lua = `
+local surplus, number, slot = table.remove(ARGV), tonumber(table.remove(ARGV)), table.remove(ARGV)
+local last, result = cmsgpack.unpack(redis.call('HMGET', KEYS[2], slot)[1] or '\\0')
+if last > number then return {0} elseif last < number then result = nil end${body}
+local _, failure = pcall(function()
+  local existed = redis.call('EXPIRE', KEYS[2], '${RECORDS_TTL_SECONDS}')
+  redis.call('HSET', KEYS[2], slot, cmsgpack.pack(number, result))
+  if existed == 0 then redis.call('EXPIRE', KEYS[2], '${RECORDS_TTL_SECONDS}') end
+  if surplus ~= '' then redis.call('HDEL', KEYS[2], surplus) end
+end)
+return {result, failure}`;
+
+  // The server hashes the text in each call. EVALSHA would avoid that, but a retry after NOSCRIPT changes the order.
+  return withScriptFlags(lua.replace(/\n +/g, '\n'), IDEMPOTENT | flags);
+}
+
+/** The records of one helpers object. */
+class Records {
+  #client;
+  #logger;
+  #key = RECORDS_PREFIX + randomUUID();
+  #lastNumber = 0;
+  /** @type {number[]} */
+  #freeSlots = [];
+  #pendingScripts = 0;
+  /** The server refuses the script, so all further writes are plain. */
+  #isRefused = false;
+  /**
+   * The plain writes that must not overtake those of the pending scripts, which the server will refuse too.
+   * @type {Array<() => void>}
+   */
+  #waiting = [];
+
+  /**
+   * @param {Client} client
+   * @param {Logger} logger
+   */
+  constructor(client, logger) {
+    this.#client = client;
+    this.#logger = logger;
+  }
+
+  /**
+   * @param {Write} write
+   * @returns {Promise<unknown>}
+   */
+  run(write) {
+    const { script, key, plain } = write;
+    // The client would flatten an array, and so shift the keys of the script.
+    if (script !== undefined && !this.#isRefused && !Array.isArray(key))
+      return this.#runScript(script, write);
+    if (!this.#isRefused || this.#pendingScripts === 0) return plain();
+    return new Promise((resolve) => this.#waiting.push(() => resolve(plain())));
+  }
+
+  /**
+   * @param {string} script
+   * @param {Write} write
+   */
+  async #runScript(script, { key, args, plain }) {
+    const number = ++this.#lastNumber;
+    const slot = this.#freeSlots.pop() ?? number;
+    const surplus = this.#freeSlots.length >= MAX_FREE_SLOTS ? this.#freeSlots.pop() : '';
+
+    this.#pendingScripts++;
+    try {
+      return this.#resultOf(await this.#client.eval(script, 2, key, this.#key, args, slot, number, surplus));
+    } catch (/** @type {any} */ error) {
+      if (error?.name === 'ReplyError' && !NOT_ABOUT_SCRIPT.test(error.message))
+        return this.#runPlainInstead(plain, error.message);
+      if (error?.reply !== undefined) error.reply = this.#resultOf(error.reply);
+      throw error;
+    } finally {
+      this.#freeSlots.push(slot);
+      if (--this.#pendingScripts === 0 && this.#isRefused) for (const send of this.#waiting.splice(0)) send();
+    }
+  }
+
+  /** @param {unknown} reply to the script, which is `QUEUED` after `multi({ pipeline: false })` */
+  #resultOf(reply) {
+    if (!Array.isArray(reply)) return reply;
+    const [result, failure] = reply;
+    const reason = failure && String(failure.message ?? failure);
+    if (reason && !NOT_ABOUT_SCRIPT.test(reason)) this.#stopRecording(reason);
+    return result;
+  }
+
+  /**
+   * If the server rejects the plain write too, the cause is the write itself, and later ones still use the script.
+   * @param {Write['plain']} plain
+   * @param {string} reason why the script has failed
+   */
+  async #runPlainInstead(plain, reason) {
+    try {
+      const reply = await plain();
+      this.#stopRecording(reason);
+      return reply;
+    } catch (/** @type {any} */ error) {
+      if (error?.executed === 'yes') this.#stopRecording(reason);
+      throw error;
+    }
+  }
+
+  /** @param {string} reason */
+  #stopRecording(reason) {
+    if (this.#isRefused) return;
+    this.#isRefused = true;
+    this.#logger.info(
+      `redis: the server refuses a script on the key ${RECORDS_PREFIX}* (${reason}). Until the app restarts, ` +
+        'the helpers send plain commands, so a lost connection can make a counter count twice'
+    );
+  }
+}
+
+/** @type {WeakMap<Client, Records>} */
+const recordsByClient = new WeakMap();
+
+/**
+ * @param {Client} client
+ * @param {Logger} logger
+ * @param {Write} write
+ * @returns {Promise<unknown>} the result of the script, or the reply to the plain write
+ */
+function runOnce(client, logger, write) {
+  let records = recordsByClient.get(client);
+  if (records === undefined) {
+    records = new Records(client, logger);
+    recordsByClient.set(client, records);
+  }
+  return records.run(write);
+}
+
+module.exports = { RECORDS_PREFIX, recordingScript, runOnce };
