@@ -163,6 +163,12 @@ describe('events of the client', () => {
     ]);
   });
 
+  it('do not deny a wait, because a write that was in flight is not among the held ones', () => {
+    const commands = { longestWait: 0, maybeExecuted: 0, expired: 0, abandoned: 0 };
+    const { info } = emit(['failover', { from: 'a', to: 'b', commands }]);
+    assert.equal(info[0][1], 'redis failover: from a to b');
+  });
+
   it('log a failover that may have lost writes at error level', () => {
     const commands = { longestWait: 0, maybeExecuted: 0, expired: 0, abandoned: 3 };
     const lines = emit(['failover', { from: 'a', to: 'b', commands }]);

@@ -81,7 +81,7 @@ describe('with Sentinels', () => {
     assert.match(
       line,
       new RegExp(
-        `from 127\\.0\\.0\\.1:${before} to 127\\.0\\.0\\.1:(?!${before})\\d+, (?:writes waited [\\d.]+ m?s|no write waited)"`
+        `from 127\\.0\\.0\\.1:${before} to 127\\.0\\.0\\.1:(?!${before})\\d+(?:, writes waited [\\d.]+ m?s)?"`
       )
     );
     assert.match(line, /"failover":\{.*"moments":\[/);

@@ -43,7 +43,8 @@ function summarizeFailover({ from, to, aborted, commands }) {
   const rejected = maybeExecuted + expired;
   return [
     aborted ? `aborted, ${to} remains the master` : `${from ? `from ${from} ` : ''}to ${to}`,
-    longestWait > 0 ? `writes waited ${formatDuration(longestWait)}` : 'no write waited',
+    // Zero only means that no command was held. A write that was in flight may still have waited.
+    ...(longestWait > 0 ? [`writes waited ${formatDuration(longestWait)}`] : []),
     ...(rejected > 0 ? [`${rejected} ${rejected === 1 ? 'command was' : 'commands were'} rejected`] : []),
     ...(abandoned > 0 ? [`${abandoned} acknowledged writes are possibly lost`] : [])
   ].join(', ');
