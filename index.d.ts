@@ -1326,9 +1326,15 @@ declare namespace createHelpers {
     /**
      * Creates a pipeline. Its commands are sent together, but the server may run other commands between them.
      */
+    pipeline(commands: CommandList | undefined): Pipeline;
+    /**
+     * Creates a pipeline. Its commands are sent together, but the server may run other commands between them.
+     */
     pipeline(commands?: readonly QueuedCommand[]): Pipeline;
     /** Starts a transaction on the client itself, which queues its commands until `exec()` or `discard()`. */
     multi(options: { pipeline: false }): Promise<'OK'>;
+    /** Creates a transaction. The server runs its commands as one isolated operation. */
+    multi(commands: CommandList | undefined): Pipeline;
     /** Creates a transaction. The server runs its commands as one isolated operation. */
     multi(commands?: readonly QueuedCommand[]): Pipeline;
     /** Executes the transaction that `multi({ pipeline: false })` started. */
@@ -1353,11 +1359,15 @@ declare namespace createHelpers {
     /** Calls `quit()` at the end of an `await using` block. */
     [Symbol.asyncDispose](): Promise<void>;
     /** Sends any command by name. */
-    call<T = unknown>(name: string, ...args: [...args: Loose, callback: Callback<T>]): Promise<T>;
+    call<T = unknown>(name: string, ...args: CallArguments<T>): Promise<T>;
+    /** This overload applies to a value that is either a client or a pipeline. */
+    call<T = unknown>(name: string, ...args: CallArguments<T>): Promise<T> | Pipeline;
     /** Sends any command by name. */
     call<T = unknown>(name: string, ...args: Loose): Promise<T>;
     /** Like `call`, with Buffers. */
-    callBuffer<T = unknown>(name: string, ...args: [...args: Loose, callback: Callback<T>]): Promise<T>;
+    callBuffer<T = unknown>(name: string, ...args: CallArguments<T>): Promise<T>;
+    /** This overload applies to a value that is either a client or a pipeline. */
+    callBuffer<T = unknown>(name: string, ...args: CallArguments<T>): Promise<T> | Pipeline;
     /** Like `call`, with Buffers. */
     callBuffer<T = unknown>(name: string, ...args: Loose): Promise<T>;
   }
@@ -1437,6 +1447,12 @@ declare namespace createHelpers {
     | readonly [name: string, ...args: Loose]
     | readonly [name: string, ...args: [...args: Loose, callback: Callback<unknown>]];
 
+  /**
+   * As in ioredis, any array may be a command, because TypeScript infers no tuples for a variable. Methods
+   * also have a last overload with `QueuedCommand`, from which wrappers and mocks take their parameters.
+   */
+  type CommandList = readonly (QueuedCommand | readonly Unchecked[])[];
+
   /** The result of one command in a pipeline or transaction. */
   export type Outcome = [error: Error | null, value: unknown];
 
@@ -1459,15 +1475,24 @@ declare namespace createHelpers {
      */
     multi(): InnerTransaction;
     /** Adds the commands in a list. */
+    addBatch(commands: CommandList): Pipeline;
+    /** Adds the commands in a list. */
     addBatch(commands: readonly QueuedCommand[]): Pipeline;
+
+    // TypeScript can call a method of `Redis | Pipeline` only through an overload that is identical in both.
+    // It infers the parameters of a mock only if all overloads have the same type parameters.
     /** Adds any command by name. */
-    call(name: string, ...args: [...args: Loose, callback: Callback<unknown>] | Loose): Pipeline;
+    call<T = unknown>(name: string, ...args: CallArguments<T>): Pipeline;
+    /** This overload applies to a value that is either a client or a pipeline. */
+    call<T = unknown>(name: string, ...args: CallArguments<T>): Promise<T> | Pipeline;
     /** Adds any command by name. */
-    call(name: string, ...args: Loose): Pipeline;
+    call<_T = unknown>(name: string, ...args: Loose): Pipeline;
     /** Like `call`, with Buffers. */
-    callBuffer(name: string, ...args: [...args: Loose, callback: Callback<unknown>] | Loose): Pipeline;
+    callBuffer<T = unknown>(name: string, ...args: CallArguments<T>): Pipeline;
+    /** This overload applies to a value that is either a client or a pipeline. */
+    callBuffer<T = unknown>(name: string, ...args: CallArguments<T>): Promise<T> | Pipeline;
     /** Like `call`, with Buffers. */
-    callBuffer(name: string, ...args: Loose): Pipeline;
+    callBuffer<_T = unknown>(name: string, ...args: Loose): Pipeline;
   }
 
   // The class, for `instanceof`.
@@ -1739,6 +1764,8 @@ declare namespace createHelpers {
   export type Callback<T> = (error: Error | null, value?: T) => void;
   /** The arguments of any command. Arrays among them are flattened by one level. */
   export type Loose = (Value | readonly Value[])[];
+  /** The arguments of any command, and an optional callback. */
+  type CallArguments<T> = [...args: Loose, callback: Callback<T>] | Loose;
   /** Values that are passed as separate arguments or as one array. */
   export type Many<T> = T[] | [list: readonly T[]];
   /** Fields or keys with their values, as a flat list, an object or a Map. */

@@ -53,6 +53,7 @@ const TYPES_OF_IOREDIS = [
   'ScanStreamOptions',
   'InnerTransaction',
   'QueuedCommand',
+  'CommandList',
   'Outcome',
   'print'
 ];
