@@ -167,6 +167,20 @@ describe('redis-native swap --vendor', () => {
       await swap(dir, '--undo');
       assert.equal(fs.readFileSync(path.join(dir, lock), 'utf8'), others);
     });
+
+    it(`--undo does so if ${lock} has CRLF line ends, or no final line end`, async () => {
+      const manifest = JSON.stringify({ dependencies: { [HELPERS]: 'npm:@jambonz/redis-native@^0.8.100' } });
+      const crlf = (/** @type {string} */ text) => text.replaceAll('\n', '\r\n');
+      const cases = [
+        [crlf(others + ours + others), crlf(others + others)],
+        [others + ours.trimEnd(), others]
+      ];
+      for (const [i, [swapped, undone]] of cases.entries()) {
+        const dir = makeApp(`line-ends-${i}-${lock}`, { 'package.json': manifest, [lock]: swapped });
+        await swap(dir, '--undo');
+        assert.equal(fs.readFileSync(path.join(dir, lock), 'utf8'), undone);
+      }
+    });
   }
 
   it('replaces the old tarball with a newer one', async () => {

@@ -50,12 +50,15 @@ const {
  * @property {{section: string, range: string}[]} pins the overrides that the user wrote
  */
 
+/** A line may end with CRLF, and the last one may have no line end. */
+const REST_OF_LINE = '.*\\r?\\n?';
+
 /**
  * Match the lock file entries of an earlier override. They must be removed: yarn would keep this package, whose
  * version satisfies the helpers' range, and pnpm rejects a tarball that no override references.
  */
-const IN_YARN_LOCK = new RegExp(`^"?${HELPERS}@.*\\n(?:[ \\t].*\\n)*\\n?`, 'gm');
-const IN_PNPM_LOCK = new RegExp(`^ {6}'${HELPERS}': .*@file:.*\\n`, 'gm');
+const IN_YARN_LOCK = new RegExp(`^"?${HELPERS}@${REST_OF_LINE}(?:[ \\t]${REST_OF_LINE})*(?:\\r?\\n)?`, 'gm');
+const IN_PNPM_LOCK = new RegExp(`^ {6}'${HELPERS}': .*@file:${REST_OF_LINE}`, 'gm');
 
 /**
  * @param {string} dir
