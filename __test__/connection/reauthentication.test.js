@@ -63,8 +63,8 @@ it('authenticates a busy connection again without failing a command', async (t) 
   assert.deepEqual(problems, []);
 });
 
-it('sends no AUTH while the password stays the same, and stops polling when the client ends', async (t) => {
-  const { client, tokens, logins, address } = await setUp(t);
+it('sends no AUTH while the password stays the same, and polls only while the client is open', async (t) => {
+  const { client, tokens, logins, address, rotate } = await setUp(t);
   const before = await logins();
   await pollUntil(() => tokens.calls > 6);
   assert.equal(await logins(), before);
@@ -73,6 +73,9 @@ it('sends no AUTH while the password stays the same, and stops polling when the 
   const { calls } = tokens;
   await create(address).blpop('wait', 0.1);
   assert.equal(tokens.calls, calls);
+
+  await client.connect();
+  await rotate('token-1');
 });
 
 it('sends no AUTH for a plain password that replaces the function, which is for the next connection', async (t) => {

@@ -221,6 +221,16 @@ describe('connection options', () => {
     assert.match(await client.client('info'), / db=1 /);
   });
 
+  it('decode the user and the password of a URL', async (t) => {
+    const [username, password] = ['app@example.org:é', 'p@ss/100%'];
+    await server.cli('ACL', 'SETUSER', username, 'on', `>${password}`, '+@all');
+    const login = [username, password].map(encodeURIComponent).join(':');
+    const client = new Redis(`redis://${login}@${server.host}:${server.port}`);
+    t.after(() => client.disconnect());
+    assert.deepEqual([client.options.username, client.options.password], [username, password]);
+    assert.equal(await client.acl('WHOAMI'), username);
+  });
+
   it('use TLS if the scheme of the URL is rediss: or valkeys:', () => {
     const schemes = { redis: false, rediss: true, valkey: false, valkeys: true, VALKEYS: true };
     for (const [scheme, usesTls] of Object.entries(schemes)) {
