@@ -10,6 +10,16 @@ const { setImmediate: nextTurn, setTimeout: sleep } = require('node:timers/promi
 const { clientFor, proxiesFor, sentinelsFor } = require('../support/fixtures');
 const { pauseLeaderAfterPromotion } = require('./pause-leader');
 const { ours } = require('../support/implementations');
+const { pollUntil } = require('../support/poll-until');
+
+/**
+ * A client is ready as soon as one Sentinel has replied. Until it has subscribed to the leader too, it learns
+ * of a failover late, and loses writes.
+ */
+async function untilSubscribed(client) {
+  await client.ping();
+  await pollUntil(() => client.health().sentinels.every(({ subscribed }) => subscribed));
+}
 
 /**
  * Appends numbers to a list at a steady rate.
@@ -19,6 +29,8 @@ function keepWriting(t, client, deployment) {
   const writes = [];
   const timer = setInterval(() => writes.push(client.rpush('list', writes.length)), 10);
   t.after(() => clearInterval(timer));
+  // If writes are missing, this shows whether the client has reported them, and when it saw each step.
+  client.on('failover', (report) => report.commands.abandoned > 0 && t.diagnostic(JSON.stringify(report)));
   return async () => {
     clearInterval(timer);
     await Promise.all(writes);
@@ -50,7 +62,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
     const { client } = clientFor(t, deployment);
     const { client: other } = clientFor(t, deployment);
     const check = keepWriting(t, client, deployment);
-    await Promise.all([client.ping(), other.ping()]);
+    await Promise.all([client, other].map(untilSubscribed));
     deployment.master.pause();
     const inFlight = client.incr('n');
     const over = once(client, 'failover');
@@ -71,7 +83,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
     await setMode('refuse');
     const { client } = clientFor(t, deployment, { natMap });
     const check = keepWriting(t, client, deployment);
-    await client.ping();
+    await untilSubscribed(client);
     const [[warning]] = await Promise.all([once(client, 'warning'), deployment.failover()]);
     assert.match(warning.message, /^writes wait for 127.0.0.1:\d+, .*ECONNREFUSED/);
     await assert.rejects(client.withOptions({ deadline: 300 }).set('k', 'v'), /a failover is under way/);
@@ -103,7 +115,7 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
     const deployment = await sentinelsFor(t, { downAfter: 10_000, args: ['min-replicas-to-write 1'] });
     const { client } = clientFor(t, deployment);
     const check = keepWriting(t, client, deployment);
-    await client.ping();
+    await untilSubscribed(client);
     await Promise.all([once(client, 'failover'), deployment.failover()]);
     await check();
   });

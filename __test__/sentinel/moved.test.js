@@ -94,6 +94,7 @@ describe('Sentinel addresses that move', { concurrency: true }, () => {
 
       moveTo(choose(other, old));
       const before = proxy.accepted;
+      const connections = [...proxy.open];
       old.master.kill();
       await pollUntil(() => proxy.accepted > before);
 
@@ -101,7 +102,11 @@ describe('Sentinel addresses that move', { concurrency: true }, () => {
       const written = client.set('k', 'new');
       const start = performance.now();
       await pollUntil(() => {
-        assert.equal(client.health().sentinels[0].names, `127.0.0.1:${old.master.port}`);
+        assert.ok(connections.every((connection) => proxy.open.has(connection)));
+        // On a busy machine a reply may be late, and the Sentinel has no master in `health()` until then.
+        const { names } = client.health().sentinels[0];
+        if (names === undefined) return false;
+        assert.equal(names, `127.0.0.1:${old.master.port}`);
         return proxy.accepted >= before + 6;
       });
       const seconds = (performance.now() - start) / 1000;
