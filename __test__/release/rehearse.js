@@ -82,8 +82,6 @@ async function rehearse(binaries, redis) {
   await byHand.start('.github/workflows/artifacts.yml', guest);
   fs.cpSync(path.join(byHand.artifacts, 'packages'), path.join(checkout, 'packages'), { recursive: true });
   await follow('--by-hand');
-  // Verdaccio knows no trusted publishers.
-  await follow('npm trust', { npm_config_dry_run: 'true' });
 
   say(`${FIRST}, the tag: nothing is left to publish`);
   await follow('git tag', { version: FIRST });
@@ -92,6 +90,8 @@ async function rehearse(binaries, redis) {
   say(`${SECOND}, the tag, while the registry refuses the workflow`);
   write(checkout, 'CHANGELOG.md', '# Changelog\n\n## Unreleased\n\nRehearsed.\n');
   await follow('set-version.js', { version: SECOND });
+  // Verdaccio knows no trusted publishers.
+  await follow('npm trust', { npm_config_dry_run: 'true' });
   await follow('git tag', { version: SECOND });
   const second = runOn(`v${SECOND}`);
   await assert.rejects(second.start(RELEASE, guest), /ENEEDAUTH/);
