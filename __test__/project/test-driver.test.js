@@ -44,6 +44,19 @@ function npmTest(code, options) {
   return [status, stdout.trim().split('\n').at(-1)];
 }
 
+it('a test file with a server also runs with a plain node --test, as CONTRIBUTING.md says', () => {
+  const file = fileWith(`
+    const { clientFor, redisFor } = require(${JSON.stringify(require.resolve('../support/fixtures'))});
+    require('node:test').it('pings', async (t) => {
+      const { host, port } = await redisFor(t);
+      await clientFor(t, { host, port }).client.ping();
+    });`);
+  const { NODE_TEST_CONTEXT, ...env } = process.env;
+  const { status, stdout } = spawnSync(process.execPath, ['--test', file], { env, encoding: 'utf8' });
+  assert.equal(status, 0, stdout);
+  assert.match(stdout, /pass 1\b/);
+});
+
 it('the jobs of the workflow ci run every part of npm test, and the client on each version of Node.js', () => {
   const workflow = fs.readFileSync(path.join(ROOT, '.github/workflows/ci.yml'), 'utf8');
   const parts = new Set(['lint', 'rust', ...testFilesIn('__test__').map(partOf)]);
