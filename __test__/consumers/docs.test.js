@@ -58,6 +58,10 @@ const ELSEWHERE = [
   // project/production-servers.test.js runs these two blocks.
   commandsWith('docs/recipes.md', 'auth-pass'),
   commandsWith('docs/recipes.md', 'sentinel-pass'),
+  // setup/docs-timers.test.js runs these three blocks.
+  ...['redis-alert@test', 'redis-doctor.timer', 'redis-backup.timer'].map((unit) =>
+    commandsWith('docs/recipes.md', unit)
+  ),
   // project/demo.test.js runs the demo. The second line runs tests.
   commandsWith('README.md', 'npm run demo')
 ];

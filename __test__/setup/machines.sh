@@ -19,7 +19,7 @@ if [ "$1" = --machine ]; then
   done
   ln -s /opt/older run/installed
   for name in redis-server valkey-server redis-cli redis-check-rdb valkey-cli valkey-check-rdb; do ln -s /run/installed/bin/$name opt/bin; done
-  for name in ssh sudo systemctl docker apt-get apt-cache dpkg dpkg-query; do ln -s "$(dirname "$0")/stand-in.sh" opt/bin/$name; done
+  for name in ssh sudo systemctl journalctl docker apt-get apt-cache dpkg dpkg-query; do ln -s "$(dirname "$0")/stand-in.sh" opt/bin/$name; done
   mount -t overlay -o lowerdir=opt/bin:/usr/bin overlay usr/bin
   printf '%s::/:\n' root:x:0:0 redis:x:990:990 valkey:x:991:991 haproxy:x:992:992 >etc/passwd
   printf '%s:\n' root:x:0 redis:x:990 valkey:x:991 haproxy:x:992 >etc/group

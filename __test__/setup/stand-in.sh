@@ -1,5 +1,5 @@
 #!/bin/bash
-# Stands in for ssh, sudo, systemctl, docker, apt and dpkg on the hosts of machines.sh, depending on the name it is called by.
+# Stands in for ssh, sudo, systemctl, journalctl, docker, apt and dpkg on the hosts of machines.sh, depending on the name it is called by.
 set -eu
 
 is_running() { [ -f "/run/$1.pid" ] && kill -0 "$(cat "/run/$1.pid")" 2>/dev/null; }
@@ -41,6 +41,19 @@ stop_unit() {
   stop "$name"
 }
 
+# Runs a unit of the type oneshot in its own environment, and its OnFailure unit if it fails.
+run_once() { # UNIT
+  local full=${1%.service} name instance command
+  instance=${full#*@} name=${full/@*/@}
+  command=$(unit ExecStart | sed "s/%i/$instance/g; s/%%/%/g")
+  cd "/$(unit WorkingDirectory)"
+  env -i "HOME=$HOME" "SITE=$SITE" PATH=/usr/bin sh -aec "$(unit EnvironmentFile | sed 's/^/. /')
+    $(unit Environment | sed 's/^/export /')
+    $command" >"/run/$full.log" 2>&1 && return
+  for command in $(unit OnFailure | sed "s/%N/$full/"); do run_once "$command"; done
+  return 1
+}
+
 name=${*: -1}
 if [ "$(basename "$0")" = apt-get ]; then
   echo 'Reading package lists...'
@@ -59,6 +72,9 @@ apt-get*--only-upgrade*) ln -sfn /opt/newer /run/installed ;;
 apt-get*redis-server | apt-get*redis-server=older*) ln -sfn /opt/older /run/installed ;;
 apt-cache*) echo "  Candidate: 5:$(cat /run/candidate 2>/dev/null || /opt/older/bin/redis-server --version | sed 's/.* v=\([^ ]*\).*/\1/')-1" ;;
 dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)")" ;;
+'systemctl enable --now '*.timer) test -f "/etc/systemd/system/$name" -a -f "/etc/systemd/system/${name%.timer}.service" ;;
+'systemctl start'*) run_once "$name" ;;
+'journalctl --unit'*) [ ! -f "/run/$2.log" ] || cat "/run/$2.log" ;;
 'systemctl enable --quiet --now'* | 'systemctl enable --now'*) start_unit ;;
 'systemctl enable'*) ;;
 'systemctl disable'* | 'systemctl stop'*) stop_unit ;;
