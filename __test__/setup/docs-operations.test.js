@@ -234,6 +234,40 @@ describe('the deployment of docs/operations.md', { concurrency: ONE_PER_CORE }, 
     assert.notEqual(await site.sh('cat app.env'), variables);
   });
 
+  it('reloads the proxy only if a file that HAProxy reads has changed', { skip: noProxy }, async (t) => {
+    const site = await setUp(t, 'redis-7.0');
+    await site.sh('./servers.sh proxy 10.0.0.5');
+    async function failuresAfterChangeOf(file) {
+      const stopClient = await site.plainClient('127.0.0.1', 6390);
+      await site.sh(`echo '# changed' >> proxy/${file}; ./servers.sh proxy 10.0.0.5
+        cmp proxy/${file} /etc/jambonz-redis-proxy/${file}`);
+      return (await stopClient()).failed;
+    }
+
+    assert.deepEqual(await failuresAfterChangeOf('proxy.sh'), []);
+    assert.ok((await failuresAfterChangeOf('haproxy.cfg')).includes('closed'));
+  });
+
+  it('ends setup --update and --renew if they fail while a node is still connecting', {
+    skip: noSite
+  }, async (t) => {
+    const site = await setUp(t, 'redis-7.0');
+    await site.sh("sed -i '/^masterauth /d' 10.0.0.11/redis/redis.conf");
+    const signal = (name) => `ssh 10.0.0.13 'kill -${name} $(cat /run/redis-node.pid)'`;
+
+    for (const option of ['--update', '--renew']) {
+      // The node replies once the error has been printed.
+      const output = await site.sh(
+        `${signal('STOP')}; : > ~/output
+        timeout 30 redis-native setup ${option} >> ~/output 2>&1 &
+        until [ -s ~/output ]; do sleep 0.05; done
+        ${signal('CONT')}; cat ~/output; wait $!`,
+        2
+      );
+      assert.match(output, /has no line "masterauth"/);
+    }
+  });
+
   it('accepts no further write if the other servers stop too', { skip: noSite }, async (t) => {
     const site = await setUp(t, 'redis-7.0');
     // A server that stops during a failover waits for its end.

@@ -27,6 +27,7 @@ class Deployment {
   folder = new DeploymentFolder();
   /** @type {any[]} */
   #clients = [];
+  #isClosed = false;
 
   /**
    * New servers are reached over TLS, because their TLS ports are open at every step of a migration.
@@ -103,6 +104,7 @@ class Deployment {
   }
 
   close() {
+    this.#isClosed = true;
     for (const client of this.#clients) client.disconnect();
   }
 
@@ -113,6 +115,8 @@ class Deployment {
    */
   #track({ host, port }, client) {
     this.#clients.push(client);
+    // A command can fail while it is still connecting to another node. That connection would keep it running.
+    if (this.#isClosed) client.disconnect();
     return { host, port, address: toText({ host, port }), client };
   }
 }

@@ -72,7 +72,8 @@ install_proxy() {
   install -d -m 700 $FOLDER
   for file in $FILES; do
     cmp -s "$file" "$FOLDER/$file" && continue
-    touch $FOLDER/reload-pending
+    # A reload closes every connection, and HAProxy does not read this script.
+    [ "$file" = proxy.sh ] || touch $FOLDER/reload-pending
     install -m 600 "$file" $FOLDER
   done
   install -m 644 redis-proxy.service /etc/systemd/system
