@@ -11,9 +11,11 @@ const { hasRestartDelay } = require('../../cli/setup/restart-delay');
 const { template } = require('../../cli/setup/template');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 
+const DOWN_AFTER_MS = 3000;
 const [FUNCTIONS] = /^start_of_node\(\).*?^has_restart_delay\(\).*?^}$/ms.exec(template('server.sh'));
 const SERVER = 'redis-server /etc/redis/redis.conf';
 const AT_ONCE = 'command: /etc/redis/redis.conf';
+const WAIT_FOR_FILE = 'until test -e /etc/redis/redis.conf; do sleep 5; done';
 
 /** The template with other lines in the place of the delayed start, and optionally with more in x-common or before it. */
 function composeFile(start, { common, before = '' } = {}) {
@@ -34,6 +36,10 @@ const DELAYED = {
     `entrypoint: [sh, -c]\ncommand:\n- |\n  echo starting >&2\n\n  sleep 10\n  exec ${SERVER}`
   ),
   'a sleep that a signal can end': inShell(`sleep 10 & wait; exec ${SERVER}`),
+  'a sleep with a fraction': inShell(`sleep 3.5; exec ${SERVER}`),
+  'a sleep with a unit': inShell(`sleep 1m; exec ${SERVER}`),
+  'a sleep between two loops': inShell(`${WAIT_FOR_FILE}; sleep 10; ${WAIT_FOR_FILE}; exec ${SERVER}`),
+  'a loop that runs the server': inShell(`while true; do sleep 10; ${SERVER}; done`),
   'the entrypoint': composeFile(`${DELAYED_ENTRYPOINT}\n${AT_ONCE}`),
   'an inherited entrypoint': composeFile(AT_ONCE, { common: DELAYED_ENTRYPOINT }),
   'a command from an anchor': composeFile('entrypoint: [sh, -c]\ncommand: *start', {
@@ -55,16 +61,23 @@ const UNDELAYED = {
   }),
   'a sleep after the server': inShell(`${SERVER}; sleep 10`),
   'a sleep in the background': inShell(`(sleep 5; redis-cli ping) & sleep 5 && date & exec ${SERVER}`),
-  'sleep 0': inShell(`sleep 0; exec ${SERVER}`)
+  'sleep 0': inShell(`sleep 0; exec ${SERVER}`),
+  'sleep 1': inShell(`sleep 1; exec ${SERVER}`),
+  'a sleep as long as down-after-milliseconds': inShell(`sleep 3s; exec ${SERVER}`),
+  'a loop that waits for a file': inShell(`${WAIT_FOR_FILE}; exec ${SERVER}`),
+  'a loop on several lines': composeFile(
+    `entrypoint: [sh, -c]\ncommand:\n- |\n  while [ ! -e /ready ]\n  do\n    sleep 10\n  done\n  exec ${SERVER}`
+  )
 };
 
 describe('the restart delay in compose.yaml', () => {
   const cwd = temporaryFolder('restart-delay-');
-  function verdicts(text) {
+  function verdicts(text, downAfterMs = DOWN_AFTER_MS) {
     fs.writeFileSync(path.join(cwd, 'compose.yaml'), text);
-    const { status, stderr } = spawnSync('sh', ['-euc', `${FUNCTIONS}\nhas_restart_delay`], { cwd });
+    const script = `${FUNCTIONS}\nhas_restart_delay ${downAfterMs}`;
+    const { status, stderr } = spawnSync('sh', ['-euc', script], { cwd });
     assert.equal(String(stderr), '');
-    return { setup: hasRestartDelay(text), script: status === 0 };
+    return { setup: hasRestartDelay(text, downAfterMs), script: status === 0 };
   }
 
   for (const [name, text] of Object.entries(DELAYED))
@@ -72,4 +85,7 @@ describe('the restart delay in compose.yaml', () => {
 
   for (const [name, text] of Object.entries(UNDELAYED))
     it(`is not ${name}`, () => assert.deepEqual(verdicts(text), { setup: false, script: false }));
+
+  it('is not that of the template, if the Sentinels wait longer', () =>
+    assert.deepEqual(verdicts(template('compose.yaml'), 30_000), { setup: false, script: false }));
 });

@@ -79,6 +79,69 @@ describe('setup --update and the restart delay', () => {
     assert.doesNotMatch(text, /current scripts and settings|41\/compose/);
     assert.ok(stdout.includes(DELAY));
   });
+
+  for (const [name, line, seconds] of [
+    ['a raised down-after-milliseconds', 'sentinel down-after-milliseconds mymaster 15000', 22],
+    ['the default of down-after-milliseconds', '', 37]
+  ]) {
+    it(`prints a longer one for ${name}, and then accepts it`, async () => {
+      const { edit, setup } = folderOf(COMMITS.at(-1));
+      edit(/42.*sentinel\.conf/, (text) => text.replace(/^sentinel down-after.*/m, line));
+
+      const { stdout, text } = await setup('--update');
+      assert.match(text, /WARNING .*down-after-milliseconds/);
+      assert.ok(stdout.includes(DELAY.replace('sleep 10', `sleep ${seconds}`)), stdout);
+
+      edit(/compose/, (yaml) => yaml.replace('sleep 10', `sleep ${seconds}`));
+      assert.doesNotMatch((await setup('--update')).text, /WARNING/);
+    });
+  }
+});
+
+describe('setup --update and a folder that it would misread', () => {
+  async function assertRefused({ contents, setup }, reason) {
+    const before = contents();
+    const { code, text } = await setup('--update');
+    assert.match(text, reason);
+    assert.deepEqual([code, contents()], [2, before]);
+  }
+  const copyServer = ({ cwd }, name) =>
+    fs.cpSync(path.join(cwd, HOSTS[0]), path.join(cwd, name), { recursive: true });
+
+  for (const name of [`${HOSTS[0]}.bak`, '0-saved']) {
+    it(`names a copy of a server's folder: ${name}`, async () => {
+      const folder = folderOf(COMMITS.at(-1));
+      copyServer(folder, name);
+      await assertRefused(folder, new RegExp(`The folder ${name} `));
+    });
+  }
+
+  it('names a copy of a server that has been replaced since', async () => {
+    const folder = folderOf(COMMITS.at(-1));
+    copyServer(folder, 'saved');
+    folder.edit(/^saved.*\.conf/, (text) => text.replaceAll(HOSTS[0], '127.0.0.40'));
+    await assertRefused(folder, /The folder saved /);
+  });
+
+  it("accepts a server's folder that was only renamed", async () => {
+    const { cwd, read, setup } = folderOf(COMMITS.at(-1));
+    fs.renameSync(path.join(cwd, HOSTS[2]), path.join(cwd, 'third'));
+
+    assert.equal((await setup('--update')).code, 0);
+    assert.ok(read('servers.sh').includes(`SERVERS='${HOSTS.join(' ')}'`));
+  });
+
+  for (const [kind, line] of [
+    ['redis', 'tls-port 1 # the default'],
+    ['sentinel', 'tls-port 2000l'],
+    ['redis', `replica-announce-ip ${HOSTS[1]} # zone b`]
+  ]) {
+    it(`names the line "${line}" of ${kind}.conf`, async () => {
+      const folder = folderOf(COMMITS.at(-1));
+      folder.edit(new RegExp(`42.*${kind}\\.conf`), (text) => `${text}${line}\n`);
+      await assertRefused(folder, new RegExp(`"${line}" in ${HOSTS[1]}/${kind}/${kind}\\.conf`));
+    });
+  }
 });
 
 it("setup --update keeps the operator's own configuration files", async () => {

@@ -126,6 +126,41 @@ function requiredSetting(file, name) {
   return wordsOf(value).join(' ');
 }
 
+/**
+ * @param {string} file
+ * @param {string} name of a setting that is no secret, because the error quotes it
+ * @param {RegExp} pattern
+ * @param {string} expected describes the pattern
+ */
+function checkedSetting(file, name, pattern, expected) {
+  const value = requiredSetting(file, name);
+  if (pattern.test(value)) return value;
+  throw new CommandLineError(
+    `The line "${name} ${value}" in ${file} must have only ${expected}. A comment needs a line of its own.`
+  );
+}
+
+/** @param {string} file */
+const hostIn = (file) => checkedSetting(file, 'replica-announce-ip', /^[^\s#]+$/, 'an address');
+
+/** @param {string} file */
+const tlsPortIn = (file) => Number(checkedSetting(file, 'tls-port', /^[1-9]\d*$/, 'a port number'));
+
+/**
+ * A copy of a server's folder would count as another server. A folder that was only renamed is accepted.
+ * @param {Server[]} servers
+ */
+function refuseCopies(servers) {
+  const sentinels = new Set(lineValue(readFile('app.env'), 'JAMBONES_REDIS_SENTINELS=')?.split(','));
+  const copy = servers.find(({ folder, host, port }) => folder !== host && folder !== `${host}-${port}`);
+  if (!copy || servers.length <= sentinels.size) return;
+  throw new CommandLineError(
+    `The folder ${copy.folder} has the files of the server ${copy.host}, but not its name. ` +
+      'If it is a copy, move it out of the deployment folder. ' +
+      'Otherwise, list the Sentinels of all servers in app.env.'
+  );
+}
+
 /** The deployment that the current folder describes. */
 class DeploymentFolder {
   /** @type {import('./old-redis').Old | undefined} the Redis that the deployment has replaced, or will replace */
@@ -142,11 +177,12 @@ class DeploymentFolder {
     this.tlsOffset = this.old ? TLS_ABOVE : 0;
     /** @type {Server[]} */
     this.servers = folders.sort().map((folder) => ({
-      host: requiredSetting(confPath(folder, 'redis'), 'replica-announce-ip'),
-      port: Number(requiredSetting(confPath(folder, 'redis'), 'tls-port')) - this.tlsOffset,
-      sentinelPort: Number(requiredSetting(confPath(folder, 'sentinel'), 'tls-port')) - this.tlsOffset,
+      host: hostIn(confPath(folder, 'redis')),
+      port: tlsPortIn(confPath(folder, 'redis')) - this.tlsOffset,
+      sentinelPort: tlsPortIn(confPath(folder, 'sentinel')) - this.tlsOffset,
       folder
     }));
+    refuseCopies(this.servers);
     this.sentinels = this.servers.map(({ host, sentinelPort: port }) => ({ host, port }));
   }
 

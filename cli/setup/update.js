@@ -127,7 +127,8 @@ function reportRestartDelay(undelayed) {
 
   say(
     'Without a restart delay, a crash of the master erases its recent writes. ' +
-      `These files have none, and were kept because they are edited: ${edited.map(({ file }) => file).join(', ')}. ` +
+      'These files have none that is longer than down-after-milliseconds, and were kept: ' +
+      `${edited.map(({ file }) => file).join(', ')}. ` +
       'In them and in /etc/jambonz-redis/compose.yaml on their servers, give the service redis these lines:',
     'WARNING  '
   );

@@ -348,10 +348,12 @@ start_of_node() {
     END { print value("entrypoint") value("command") }'
 }
 
-# A sleep counts only if it comes before the server, and is not in the background. redis-native setup has the same rule.
-has_restart_delay() {
-  start_of_node | sed -E 's/(.*)(redis|valkey)-server.*/\1/; s/&&|>&|&>|&[ ;]*wait/ /g; s/(\([^()]*\)|[^;]*) *&//g' |
-    grep -q 'sleep  *[1-9]'
+# A sleep counts only if it is longer than down-after-milliseconds, comes before the server, and is neither in the
+# background nor in a loop. redis-native setup has the same rule, but cannot see the installed file.
+has_restart_delay() { # DOWN_AFTER_MILLISECONDS
+  start_of_node | sed -E 's/(.*)(redis|valkey)-server.*/\1/; s/\bdone\b/\n/g; s/\bdo\b[^\n]*\n//g; s/\n/done/g
+    s/&&|>&|&>|&[ ;]*wait/ /g; s/(\([^()]*\)|[^;]*) *&//g' | grep -oE 'sleep +[0-9.]+[mh]?' |
+    awk -v limit="$1" '$2 * ($2 ~ /h/ ? 3600 : $2 ~ /m/ ? 60 : 1) * 1000 > limit + 0 { found = 1 } END { exit !found }'
 }
 
 # Replaces the command that earlier builds gave the data node, if it is unedited, with that of the folder.
@@ -369,8 +371,9 @@ update_restart_delay() {
 
 # Only the delayed command gives the node a pid file.
 check_restart_delay() {
-  if ! has_restart_delay; then
-    echo "WARNING: $FOLDER/compose.yaml has no restart delay, so a crash of the master erases its recent writes. Copy the entrypoint and command of the service redis from an updated folder, and run ./servers.sh restart." >&2
+  down_after=$(sentinel_setting 'down-after-milliseconds mymaster')
+  if ! has_restart_delay "${down_after:-30000}"; then
+    echo "WARNING: $FOLDER/compose.yaml has no restart delay that is longer than down-after-milliseconds, so a crash of the master erases its recent writes. Copy the entrypoint and command of the service redis from an updated folder, and run ./servers.sh restart." >&2
   elif grep -q -e --pidfile compose.yaml && [ "$(query_node CONFIG GET pidfile | paste -s -d : -)" = pidfile: ]; then
     echo "WARNING: The data node runs without its restart delay until you run ./servers.sh restart." >&2
   fi
