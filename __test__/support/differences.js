@@ -20,6 +20,13 @@ const DIFFERENCES = [
     test: 'helpers/atomic.test.js'
   },
   {
+    id: 'counted-once',
+    theirs: 'after a lost reply, `incrKey`, `decrKey` and `decrKeyIfExists` count twice',
+    ours: 'they [count once](rare-cases.md#a-helper-runs-twice), for which the client keeps one key that expires',
+    why: 'the call counters never expire, so each error stayed',
+    test: 'helpers/run-once.test.js'
+  },
+  {
     id: 'transaction-errors-logged',
     theirs: '`incrKey`, `deleteCall` and `createEphemeralGateway` ignore an error inside their transaction',
     ours: 'they return the same result, but log the error',
