@@ -434,7 +434,9 @@ declare namespace createHelpers {
     path?: string | undefined;
     /**
      * The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, if the DNS
-     * lookup of a host name fails, the client repeats it for IPv4 addresses alone. Default: `0`.
+     * lookup of a host name fails or takes half a second, the client also looks up its IPv4 addresses alone.
+     * For a short name that has only an IPv6 address, that can lead to another server (docs/rare-cases.md),
+     * so use the full name or 6. Default: `0`.
      */
     family?: Unchecked;
     /**

@@ -163,7 +163,7 @@ const SUPPORTED = {
     default: 0,
     variable: 'JAMBONES_REDIS_FAMILY',
     description:
-      "The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, if the DNS lookup of a host name fails, the client repeats it for IPv4 addresses alone."
+      "The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, if the DNS lookup of a host name fails or takes half a second, the client also looks up its IPv4 addresses alone. For a short name that has only an IPv6 address, that [can lead to another server](rare-cases.md#the-name-server-drops-ipv6-queries), so use the full name or 6."
   },
   username: {
     type: 'string',
