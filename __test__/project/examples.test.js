@@ -55,10 +55,13 @@ async function outputOf(name, env) {
 /**
  * @param {string} code
  * @param {Record<string, string>} [env]
+ * @returns {Promise<string>} all that it printed
  */
 async function outputOfCode(code, env) {
   const options = { cwd: project, env: { ...process.env, ...env }, timeout: LIMIT_MS };
-  return (await promisify(execFile)(process.execPath, ['-e', code], options)).stdout;
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, ['-e', code], options);
+  assert.equal(stderr, '');
+  return stdout;
 }
 
 /** @param {string} block lines of the form NAME=value */
@@ -116,10 +119,11 @@ describe('the example', { concurrency: 4 }, () => {
     assert.deepEqual(lines.slice(-3), ['hello null', 'in-progress 200', 'alice']);
   });
 
-  const [helpers, sentinelVariables, standaloneVariables, standalone, withSentinels] = readmeExamples;
-  const HELPERS_OUTPUT = /^redis connected to \S+:\d+\n(?:.*\n)*^hello 60$/m;
+  const [helpers, variables, standalone, withSentinels] = readmeExamples;
+  const [, sentinelVariables, standaloneVariables] = variables.split(/^#.*\n/m);
+  const promised = /console\.log.+ \/\/ (.+\n)/.exec(helpers)[1];
 
-  const onOneRedis = [standalone, standaloneVariables, helpers];
+  const onOneRedis = [standalone, variables, helpers];
   itRuns('for one Redis in the README', onOneRedis, async (t) => {
     onOneRedis.forEach(markAsRun);
     const server = await startRedis();
@@ -128,10 +132,10 @@ describe('the example', { concurrency: 4 }, () => {
     assert.equal(await outputOfCode(local(standalone)), '1\n');
     const swapped = helpers.replace('@jambonz/redis-native', '@jambonz/realtimedb-helpers');
     for (const code of [helpers, swapped])
-      assert.match(await outputOfCode(code, variablesIn(local(standaloneVariables))), HELPERS_OUTPUT);
+      assert.equal(await outputOfCode(code, variablesIn(local(standaloneVariables))), promised);
   });
 
-  const onSentinels = [withSentinels, sentinelVariables];
+  const onSentinels = [withSentinels, variables];
   itRuns('for Sentinels in the README', onSentinels, async (t) => {
     onSentinels.forEach(markAsRun);
     const start = async (options) => {
@@ -143,7 +147,7 @@ describe('the example', { concurrency: 4 }, () => {
     const [open, guarded] = await Promise.all([start(), start({ password: 'change-me' })]);
 
     assert.equal(await outputOfCode(standalone.replace(/^const redis.*/m, open(withSentinels))), '1\n');
-    assert.match(await outputOfCode(helpers, variablesIn(guarded(sentinelVariables))), HELPERS_OUTPUT);
+    assert.equal(await outputOfCode(helpers, variablesIn(guarded(sentinelVariables))), promised);
   });
 
   example('client.js', async () => {

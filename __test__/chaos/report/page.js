@@ -89,18 +89,15 @@ function cell({ client, outcomes }, { of, format, ownOnly }, withHighest) {
 /** @param {Row} row */
 const titleOf = ({ fault, settings }) => (settings === 'defaults' ? `${fault}, on Redis' defaults` : fault);
 
+/** @param {Row[]} rows @param {string} name of a column */
+const isAlwaysZero = (rows, name) => rows.every((row) => ['0', '-'].includes(cell(row, COLUMNS[name], true)));
+
 /**
- * A column that is 0 in every run becomes a sentence below the table.
  * @param {Row[]} rows
- * @param {string[]} all the names of the columns
+ * @param {string[]} columns their names
  * @param {{title?: (row: Row) => string, withHighest?: boolean}} [style]
- * @returns {string[]} paragraphs
  */
-function table(rows, all, { title = titleOf, withHighest = true } = {}) {
-  const zeros = all.filter((name) =>
-    rows.every((row) => ['0', '-'].includes(cell(row, COLUMNS[name], true)))
-  );
-  const columns = all.filter((name) => !zeros.includes(name));
+function table(rows, columns, { title = titleOf, withHighest = true } = {}) {
   const lines = rows.map((row, i) => [
     i > 0 && title(row) === title(rows[i - 1]) ? '' : title(row),
     NAMES[row.client],
@@ -108,9 +105,21 @@ function table(rows, all, { title = titleOf, withHighest = true } = {}) {
   ]);
   const rule = ['---', '---', ...columns.map(() => '---:')];
   const text = [['fault', 'client', ...columns], rule, ...lines].map((cells) => `| ${cells.join(' | ')} |`);
+  return text.join('\n');
+}
+
+/**
+ * A column that is 0 in every run becomes a sentence below the table.
+ * @param {Row[]} rows
+ * @param {string[]} all the names of the columns
+ * @returns {string[]} paragraphs
+ */
+function tableWithoutZeros(rows, all) {
+  const zeros = all.filter((name) => isAlwaysZero(rows, name));
+  const columns = all.filter((name) => !zeros.includes(name));
   const names = zeros.map((name) => `"${name}"`).join(', ');
   return [
-    text.join('\n'),
+    table(rows, columns),
     ...(names ? [`The table leaves out the columns that were 0 in every run: ${names}.`] : [])
   ];
 }
@@ -146,29 +155,39 @@ function remarks({ failures, runs }, shown) {
     });
 }
 
+/**
+ * The README's text explains the other main columns, so only "duplicated" is left out if it is always 0.
+ * @param {Results} results
+ * @returns {string[]} paragraphs
+ */
+function readmeSection(results) {
+  const rows = results.rows.filter(({ id, client }) => id in README_FAULTS && client !== 'node-redis');
+  const columns = MAIN_COLUMNS.filter((name) => name !== 'duplicated' || !isAlwaysZero(rows, name));
+  return [
+    describeCells(results.runs),
+    table(rows, columns, { title: ({ id }) => README_FAULTS[id], withHighest: false }),
+    ...remarks(results, rows)
+  ];
+}
+
 /** @param {Results} results */
 function writePages(results) {
-  const { rows, runs } = results;
+  const { rows } = results;
   const page = 'docs/failover/README.md';
   const fleet = rows.filter(({ id }) => faultById(id).fleet);
   const faults = rows.filter((row) => !fleet.includes(row));
   const splitVotes = rows.reduce((sum, row) => sum + row.splitVotes, 0);
   writeSection(page, 'chaos', [
     describeRun(results),
-    ...table(faults, FAULT_COLUMNS),
+    ...tableWithoutZeros(faults, FAULT_COLUMNS),
     ...(splitVotes > 0
       ? [`The Sentinels elected no leader in ${splitVotes} of the runs, which were therefore repeated.`]
       : []),
     ...remarks(results, faults)
   ]);
-  writeSection(page, 'fleet', [...table(fleet, FLEET_COLUMNS), ...remarks(results, fleet)]);
-  const main = rows.filter(({ id, client }) => id in README_FAULTS && client !== 'node-redis');
-  writeSection('README.md', 'chaos', [
-    describeCells(runs),
-    ...table(main, MAIN_COLUMNS, { title: ({ id }) => README_FAULTS[id], withHighest: false }),
-    ...remarks(results, main)
-  ]);
+  writeSection(page, 'fleet', [...tableWithoutZeros(fleet, FLEET_COLUMNS), ...remarks(results, fleet)]);
+  writeSection('README.md', 'chaos', readmeSection(results));
   fs.writeFileSync(path.join(ROOT, 'docs/failover/failover.svg'), picture(rows));
 }
 
-module.exports = { writePages };
+module.exports = { readmeSection, writePages };

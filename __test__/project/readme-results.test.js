@@ -1,0 +1,38 @@
+'use strict';
+
+// The chaos test writes the README's table of results, and the text below the table explains its columns.
+
+const assert = require('node:assert/strict');
+const { it } = require('node:test');
+const { readmeSection } = require('../chaos/report/page');
+const { textOf } = require('../consumers/docs');
+
+const RESULTS = textOf('README.md').split('<!-- chaos:begin -->')[1].split('<!-- bench:begin -->')[0];
+
+/** @param {string} text @returns {string[]} the columns of its table that have figures */
+const columnsOf = (text) => /^\| fault \| client \| (.+) \|$/m.exec(text)[1].split(' | ');
+
+/** @param {number[]} duplicates the number in each run */
+function sectionWith(duplicates) {
+  const outcome = { longestStall: 1000, unsettled: 0, lostSeconds: 0, failed: {} };
+  const rows = [
+    { id: 'kill', client: 'native', outcomes: duplicates.map((twice) => ({ ...outcome, twice })) }
+  ];
+  return readmeSection({ rows, failures: [], runs: duplicates.length }).join('\n\n');
+}
+
+it("the README's results name no column that their table lacks", () => {
+  const terms = Array.from(RESULTS.matchAll(/"(.+?)"/g), ([, term]) => term.toLowerCase());
+  const named = terms.filter((term) => term !== 'no reply');
+  assert.deepEqual(
+    named.filter((name) => !columnsOf(RESULTS).includes(name)),
+    []
+  );
+});
+
+it('new results keep the columns that the README explains, and mention duplicates only if a run had any', () => {
+  const explained = ['longest write', 'seconds of writes lost', 'rejected'];
+  assert.deepEqual(columnsOf(sectionWith([0, 0, 0])), explained);
+  assert.doesNotMatch(sectionWith([0, 0, 0]), /duplicated/);
+  assert.deepEqual(columnsOf(sectionWith([0, 0, 1])), [...explained, 'duplicated']);
+});
