@@ -11,23 +11,32 @@ use dns_lookup::{AddrFamily, AddrInfoHints, LookupError, SockType, getaddrinfo};
 use futures_util::future::{BoxFuture, FutureExt, Shared};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv6Addr, SocketAddr};
-use std::sync::Mutex;
+use std::sync::{Arc, LazyLock, Mutex};
 use std::time::Duration;
-use tokio::task::spawn_blocking;
+use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::timeout;
 
 /// How long a lookup of both families runs alone. A working name server needs less, even with several search domains.
 const BOTH_FAMILIES_HEAD_START: Duration = Duration::from_millis(500);
 
-/// The names whose lookup starts with IPv4. All connections of the process use the same resolver, so they share this.
-static IPV4_FIRST: Mutex<BTreeMap<String, Ipv4First>> = Mutex::new(BTreeMap::new());
+/// All connections of the process use the same name servers, so they share what is known about each name.
+static RESOLVER: LazyLock<Arc<Resolver>> = LazyLock::new(|| Resolver::new(look_up_on_thread));
 
-/// The names whose slow lookup has found an IPv6 address. Their next lookups are awaited, because IPv4 may lead to
-/// another server.
-static SLOW_WITH_IPV6: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+/// The result of a lookup. Its addresses have no port.
+type Found = Result<Vec<SocketAddr>, Error>;
+/// A lookup that has started. It continues even if nothing waits for it.
+type Lookup = Shared<BoxFuture<'static, Found>>;
+/// Starts a lookup of a host name in an address family.
+type SpawnLookup = dyn Fn(&str, u8) -> JoinHandle<Found> + Send + Sync;
 
-/// A call of the resolver, on a thread of its own. Its addresses have no port.
-type Lookup = Shared<BoxFuture<'static, Result<Vec<SocketAddr>, Error>>>;
+struct Resolver {
+    spawn_lookup: Box<SpawnLookup>,
+    /// The names whose lookup starts with IPv4.
+    ipv4_first: Mutex<BTreeMap<String, Ipv4First>>,
+    /// The names whose slow lookup has found an IPv6 address. Their next lookups are awaited, because IPv4 may lead to
+    /// another server.
+    slow_with_ipv6: Mutex<BTreeSet<String>>,
+}
 
 #[derive(Default)]
 struct Ipv4First {
@@ -49,107 +58,136 @@ pub struct Resolved {
 
 /// Returns the socket addresses of `address`. `family` is 4, 6, or 0 for both.
 pub async fn resolve(address: &Address, family: u8) -> Result<Resolved, Error> {
-    let host = without_needless_zone(&address.host);
-    let port = address.port;
-    if let Ok(ip) = host.parse::<IpAddr>() {
-        let is_wanted = family == 0 || ip.is_ipv4() == (family == 4);
-        let addresses = is_wanted.then_some(SocketAddr::new(ip, port)).into_iter().collect();
-        return Ok(Resolved { addresses, slower: None });
-    }
-
-    let (found, slower) = match family {
-        // The task records which lookup works, even if the caller has timed out by then.
-        0 => tokio::spawn(look_up_any(host.to_owned())).await.map_err(Error::internal)??,
-        _ => (start_lookup(host, family).await?, None),
-    };
-
-    let with_port = move |mut found: Vec<SocketAddr>| {
-        for address in &mut found {
-            address.set_port(port);
-        }
-        found
-    };
-    let slower = slower.map(|it| it.map(move |found| with_port(found.unwrap_or_default())));
-    Ok(Resolved { addresses: with_port(found), slower: slower.map(|it| it.boxed().shared()) })
+    RESOLVER.resolve(address, family).await
 }
 
 /// Records that an address of this host has led to a suitable server.
 pub fn note_connected(address: &Address) {
-    if let Some(state) = IPV4_FIRST.locked().get_mut(&address.host) {
-        state.has_connected = true;
-    }
+    RESOLVER.note_connected(address);
 }
 
-/// Returns the first addresses that are found, and the slower lookup, if any. An error is that of both families.
-async fn look_up_any(host: String) -> Result<(Vec<SocketAddr>, Option<Lookup>), Error> {
-    let ipv4_first = IPV4_FIRST.locked().get(&host).map(|state| state.slower.clone());
-    if let Some(slower) = ipv4_first {
-        if let Ok(found) = start_lookup(&host, 4).await {
-            try_both_unless_connected(&host);
-            return Ok((found, slower));
-        }
-        let found = start_lookup(&host, 0).await?;
-        IPV4_FIRST.locked().remove(&host);
-        return Ok((found, None));
+impl Resolver {
+    fn new(spawn: impl Fn(&str, u8) -> JoinHandle<Found> + Send + Sync + 'static) -> Arc<Self> {
+        Arc::new(Self {
+            spawn_lookup: Box::new(spawn),
+            ipv4_first: Mutex::default(),
+            slow_with_ipv6: Mutex::default(),
+        })
     }
 
-    let both = start_lookup(&host, 0);
-    let ipv4 = async {
-        let is_awaited = SLOW_WITH_IPV6.locked().contains(&host);
-        let head_start = if is_awaited { Duration::MAX } else { BOTH_FAMILIES_HEAD_START };
-        let _ = timeout(head_start, both.clone()).await;
-        start_lookup(&host, 4).await
-    };
-    tokio::select! {
-        biased;
-        Ok(found) = both.clone() => {
-            if !found.iter().any(SocketAddr::is_ipv6) {
-                SLOW_WITH_IPV6.locked().remove(&host);
+    async fn resolve(self: &Arc<Self>, address: &Address, family: u8) -> Result<Resolved, Error> {
+        let host = without_needless_zone(&address.host);
+        let port = address.port;
+        if let Ok(ip) = host.parse::<IpAddr>() {
+            let is_wanted = family == 0 || ip.is_ipv4() == (family == 4);
+            let addresses = is_wanted.then_some(SocketAddr::new(ip, port)).into_iter().collect();
+            return Ok(Resolved { addresses, slower: None });
+        }
+
+        let (found, slower) = match family {
+            // The task records which lookup works, even if the caller has timed out by then.
+            0 => {
+                let task = tokio::spawn(Arc::clone(self).look_up_any(host.to_owned()));
+                task.await.map_err(Error::internal)??
             }
-            Ok((found, None))
+            _ => (self.start_lookup(host, family).await?, None),
+        };
+
+        let with_port = move |mut found: Vec<SocketAddr>| {
+            for address in &mut found {
+                address.set_port(port);
+            }
+            found
+        };
+        let slower = slower.map(|it| it.map(move |found| with_port(found.unwrap_or_default())));
+        Ok(Resolved { addresses: with_port(found), slower: slower.map(|it| it.boxed().shared()) })
+    }
+
+    fn note_connected(&self, address: &Address) {
+        if let Some(state) = self.ipv4_first.locked().get_mut(&address.host) {
+            state.has_connected = true;
         }
-        Ok(found) = ipv4 => {
-            let slower = both.peek().is_none().then(|| both.clone());
-            let state = Ipv4First { has_connected: false, is_trying_both: true, slower: slower.clone() };
-            IPV4_FIRST.locked().insert(host.clone(), state);
-            tokio::spawn(note_result_of_both(host.clone(), both.clone()));
-            Ok((found, slower))
+    }
+
+    /// Returns the first addresses that are found, and the slower lookup, if any. An error is that of both families.
+    async fn look_up_any(
+        self: Arc<Self>,
+        host: String,
+    ) -> Result<(Vec<SocketAddr>, Option<Lookup>), Error> {
+        let ipv4_first = self.ipv4_first.locked().get(&host).map(|state| state.slower.clone());
+        if let Some(slower) = ipv4_first {
+            if let Ok(found) = self.start_lookup(&host, 4).await {
+                self.try_both_unless_connected(&host);
+                return Ok((found, slower));
+            }
+            let found = self.start_lookup(&host, 0).await?;
+            self.ipv4_first.locked().remove(&host);
+            return Ok((found, None));
         }
-        else => Ok((both.clone().await?, None)),
+
+        let both = self.start_lookup(&host, 0);
+        let ipv4 = async {
+            let is_awaited = self.slow_with_ipv6.locked().contains(&host);
+            let head_start = if is_awaited { Duration::MAX } else { BOTH_FAMILIES_HEAD_START };
+            let _ = timeout(head_start, both.clone()).await;
+            self.start_lookup(&host, 4).await
+        };
+        tokio::select! {
+            biased;
+            Ok(found) = both.clone() => {
+                if !found.iter().any(SocketAddr::is_ipv6) {
+                    self.slow_with_ipv6.locked().remove(&host);
+                }
+                Ok((found, None))
+            }
+            Ok(found) = ipv4 => {
+                let slower = both.peek().is_none().then(|| both.clone());
+                let state = Ipv4First { has_connected: false, is_trying_both: true, slower: slower.clone() };
+                self.ipv4_first.locked().insert(host.clone(), state);
+                tokio::spawn(Arc::clone(&self).note_result_of_both(host.clone(), both.clone()));
+                Ok((found, slower))
+            }
+            else => Ok((both.clone().await?, None)),
+        }
+    }
+
+    /// If the last IPv4 addresses have led to no suitable server, the server may now need IPv6. The other lookup can take
+    /// seconds, so only later attempts use its result.
+    fn try_both_unless_connected(self: &Arc<Self>, host: &str) {
+        let mut names = self.ipv4_first.locked();
+        let Some(state) = names.get_mut(host) else { return };
+        if std::mem::take(&mut state.has_connected)
+            || std::mem::replace(&mut state.is_trying_both, true)
+        {
+            return;
+        }
+        tokio::spawn(
+            Arc::clone(self).note_result_of_both(host.to_owned(), self.start_lookup(host, 0)),
+        );
+    }
+
+    /// Waits for a lookup of both families. If it finds an IPv6 address, the name no longer starts with IPv4.
+    async fn note_result_of_both(self: Arc<Self>, host: String, both: Lookup) {
+        let has_ipv6 = both.await.is_ok_and(|found| found.iter().any(SocketAddr::is_ipv6));
+        let mut names = self.ipv4_first.locked();
+        if has_ipv6 {
+            names.remove(&host);
+            self.slow_with_ipv6.locked().insert(host);
+        } else if let Some(state) = names.get_mut(&host) {
+            state.is_trying_both = false;
+            state.slower = None;
+        }
+    }
+
+    fn start_lookup(&self, host: &str, family: u8) -> Lookup {
+        let task = (self.spawn_lookup)(host, family);
+        async { task.await.map_err(Error::internal)? }.boxed().shared()
     }
 }
 
-/// If the last IPv4 addresses have led to no suitable server, the server may now need IPv6. The other lookup can take
-/// seconds, so only later attempts use its result.
-fn try_both_unless_connected(host: &str) {
-    let mut names = IPV4_FIRST.locked();
-    let Some(state) = names.get_mut(host) else { return };
-    if std::mem::take(&mut state.has_connected)
-        || std::mem::replace(&mut state.is_trying_both, true)
-    {
-        return;
-    }
-    tokio::spawn(note_result_of_both(host.to_owned(), start_lookup(host, 0)));
-}
-
-/// Waits for a lookup of both families. If it finds an IPv6 address, the name no longer starts with IPv4.
-async fn note_result_of_both(host: String, both: Lookup) {
-    let has_ipv6 = both.await.is_ok_and(|found| found.iter().any(SocketAddr::is_ipv6));
-    let mut names = IPV4_FIRST.locked();
-    if has_ipv6 {
-        names.remove(&host);
-        SLOW_WITH_IPV6.locked().insert(host);
-    } else if let Some(state) = names.get_mut(&host) {
-        state.is_trying_both = false;
-        state.slower = None;
-    }
-}
-
-fn start_lookup(host: &str, family: u8) -> Lookup {
+fn look_up_on_thread(host: &str, family: u8) -> JoinHandle<Found> {
     let host = host.to_owned();
-    let thread =
-        spawn_blocking(move || look_up(&host, family).map_err(|error| Error::lookup(&host, error)));
-    async { thread.await.map_err(Error::internal)? }.boxed().shared()
+    spawn_blocking(move || look_up(&host, family).map_err(|error| Error::lookup(&host, error)))
 }
 
 /// Asks only for the wanted family, because some name servers never answer queries for the other one.
@@ -172,3 +210,6 @@ fn without_needless_zone(host: &str) -> &str {
         _ => host,
     }
 }
+
+#[cfg(test)]
+mod tests;
