@@ -123,4 +123,15 @@ mod tests {
             assert!((missing..=missing + missing / 5).contains(&lost), "{lost} for {missing}");
         }
     }
+
+    #[test]
+    fn each_write_of_a_batch_counts() {
+        let mut writes = AcknowledgedWrites::default();
+        let position = Position { branch: 0, after: 0, end: UNKNOWN_OFFSET };
+        // The second batch joins the bucket of the first, and the third starts a new one.
+        for (count, now) in [(900, 0), (90, 1), (10, BUCKET_SPAN_MS)] {
+            writes.add(position, count, now);
+        }
+        assert_eq!(writes.take_lost(0, |_| Replicated::No), 1000);
+    }
 }

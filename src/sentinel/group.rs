@@ -286,3 +286,40 @@ impl Group {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::{Endpoint, WantedRole};
+    use crate::sentinel::{Answer, MasterState};
+    use crate::tests::support::{node, reporting};
+    use std::net::TcpListener;
+
+    #[tokio::test]
+    async fn addresses_are_not_checked_while_any_client_has_a_node() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let seed = Address::new("127.0.0.1", listener.local_addr().unwrap().port());
+        let config = Arc::new(Config::for_tests(Endpoint::Sentinel(SentinelGroup {
+            name: "mymaster".into(),
+            seeds: vec![seed],
+            login: Arc::default(),
+            tls: None,
+            role: WantedRole::Master,
+            follows_early: true,
+            learn: true,
+        })));
+        let [mut first, mut second, seeking] =
+            [(); 3].map(|()| Subscription::new(&config, Box::new(|_| {})).unwrap());
+        seeking
+            .group
+            .apply(0, Answer { master: MasterState::Lost, ..reporting(node(1), 5) }.into());
+
+        for served in [(true, true), (true, false), (false, true), (false, false)] {
+            first.set_served(served.0);
+            second.set_served(served.1);
+            seeking.recheck_addresses(0);
+            let is_checking = seeking.group.state().recheck.is_some();
+            assert_eq!(is_checking, served == (false, false), "{served:?}");
+        }
+    }
+}

@@ -121,6 +121,9 @@ mod tests {
             (vec![found(Working, 1)], false),
             (vec![new(), new(), None], true),
             (vec![new(), None, None], false),
+            (vec![new(), None], false),
+            (vec![new(), new(), None, None], false),
+            (vec![new(), new(), new(), None], true),
             (vec![new(), new(), found(Lost, 1)], false),
         ] {
             assert_eq!(view.has_moved(&all), has_moved, "{all:?}");

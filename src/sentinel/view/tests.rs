@@ -259,3 +259,14 @@ fn three_of_five_sentinels_are_enough() {
     }
     assert!(text(view.unreachable_warning(4)).starts_with("REDIS_SENTINEL_AWAY "));
 }
+
+#[test]
+fn the_first_choice_waits_for_the_other_sentinels_until_more_than_half_have_replied() {
+    for (configured, needed) in [(2, 2), (3, 2), (4, 3), (5, 3)] {
+        let mut view = View::new(&(0..configured).map(sentinel).collect::<Vec<_>>(), true);
+        for replies in 1..=needed {
+            view.apply(0, replies - 1, &answer(1, 5));
+            assert_eq!(view.named().is_some(), replies == needed, "{replies} of {configured}");
+        }
+    }
+}

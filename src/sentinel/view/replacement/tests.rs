@@ -126,6 +126,20 @@ fn replacements_of_most_sentinels_count_once_no_known_one_answers_or_its_master_
 }
 
 #[test]
+fn replacements_of_half_of_the_sentinels_are_no_majority() {
+    let mut view = View::new(&[0, 1, 2, 3].map(sentinel), true);
+    view.apply(0, 3, &known_as("old-3").into());
+    view.apply(0, 3, &reporting(node(1), OLD_EPOCH).into());
+    let mut view = using_node_1(view);
+
+    for (id, master) in [(3, 1), (2, 1), (1, 7)] {
+        replace(&mut view, id, 7);
+        view.apply(0, 0, &PeerReport::Reached(false));
+        assert!(view.all_report(&node(master)), "after the replacement of Sentinel {id}");
+    }
+}
+
+#[test]
 fn the_only_sentinel_that_ever_answered_may_be_replaced() {
     for master in [1, 7] {
         let mut view = View::new(&[0, 1].map(sentinel), true);
