@@ -9,7 +9,7 @@ use crate::error::Error;
 use crate::sync::Lock;
 use dns_lookup::{AddrFamily, AddrInfoHints, LookupError, SockType, getaddrinfo};
 use futures_util::future::{BoxFuture, FutureExt, Shared};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 use std::sync::{Arc, LazyLock, Mutex};
 use std::time::Duration;
@@ -31,14 +31,20 @@ type SpawnLookup = dyn Fn(&str, u8) -> JoinHandle<Found> + Send + Sync;
 
 struct Resolver {
     spawn_lookup: Box<SpawnLookup>,
-    /// The names whose lookup starts with IPv4.
-    ipv4_first: Mutex<BTreeMap<String, Ipv4First>>,
-    /// The names whose slow lookup has found an IPv6 address. Their next lookups are awaited, because IPv4 may lead to
-    /// another server.
-    slow_with_ipv6: Mutex<BTreeSet<String>>,
+    /// Has only the names whose lookup differs from that of a new name.
+    names: Mutex<BTreeMap<String, NameState>>,
 }
 
+/// What the earlier lookups of a name have shown.
 #[derive(Default)]
+struct NameState {
+    /// Set while lookups start with IPv4.
+    ipv4_first: Option<Ipv4First>,
+    /// A slow lookup has found an IPv6 address. Unless lookups start with IPv4, that of both families is awaited,
+    /// because IPv4 may lead to another server.
+    is_slow_with_ipv6: bool,
+}
+
 struct Ipv4First {
     /// The addresses of the last lookup have led to a suitable server.
     has_connected: bool,
@@ -68,11 +74,7 @@ pub fn note_connected(address: &Address) {
 
 impl Resolver {
     fn new(spawn: impl Fn(&str, u8) -> JoinHandle<Found> + Send + Sync + 'static) -> Arc<Self> {
-        Arc::new(Self {
-            spawn_lookup: Box::new(spawn),
-            ipv4_first: Mutex::default(),
-            slow_with_ipv6: Mutex::default(),
-        })
+        Arc::new(Self { spawn_lookup: Box::new(spawn), names: Mutex::default() })
     }
 
     async fn resolve(self: &Arc<Self>, address: &Address, family: u8) -> Result<Resolved, Error> {
@@ -104,9 +106,11 @@ impl Resolver {
     }
 
     fn note_connected(&self, address: &Address) {
-        if let Some(state) = self.ipv4_first.locked().get_mut(&address.host) {
-            state.has_connected = true;
-        }
+        self.with_state(&address.host, |name| {
+            if let Some(state) = &mut name.ipv4_first {
+                state.has_connected = true;
+            }
+        });
     }
 
     /// Returns the first addresses that are found, and the slower lookup, if any. An error is that of both families.
@@ -114,20 +118,21 @@ impl Resolver {
         self: Arc<Self>,
         host: String,
     ) -> Result<(Vec<SocketAddr>, Option<Lookup>), Error> {
-        let ipv4_first = self.ipv4_first.locked().get(&host).map(|state| state.slower.clone());
+        let ipv4_first =
+            self.with_state(&host, |name| name.ipv4_first.as_ref().map(|it| it.slower.clone()));
         if let Some(slower) = ipv4_first {
             if let Ok(found) = self.start_lookup(&host, 4).await {
                 self.try_both_unless_connected(&host);
                 return Ok((found, slower));
             }
             let found = self.start_lookup(&host, 0).await?;
-            self.ipv4_first.locked().remove(&host);
+            self.with_state(&host, |name| name.ipv4_first = None);
             return Ok((found, None));
         }
 
         let both = self.start_lookup(&host, 0);
         let ipv4 = async {
-            let is_awaited = self.slow_with_ipv6.locked().contains(&host);
+            let is_awaited = self.with_state(&host, |name| name.is_slow_with_ipv6);
             let head_start = if is_awaited { Duration::MAX } else { BOTH_FAMILIES_HEAD_START };
             let _ = timeout(head_start, both.clone()).await;
             self.start_lookup(&host, 4).await
@@ -136,14 +141,14 @@ impl Resolver {
             biased;
             Ok(found) = both.clone() => {
                 if !found.iter().any(SocketAddr::is_ipv6) {
-                    self.slow_with_ipv6.locked().remove(&host);
+                    self.with_state(&host, |name| name.is_slow_with_ipv6 = false);
                 }
                 Ok((found, None))
             }
             Ok(found) = ipv4 => {
                 let slower = both.peek().is_none().then(|| both.clone());
                 let state = Ipv4First { has_connected: false, is_trying_both: true, slower: slower.clone() };
-                self.ipv4_first.locked().insert(host.clone(), state);
+                self.with_state(&host, |name| name.ipv4_first = Some(state));
                 tokio::spawn(Arc::clone(&self).note_result_of_both(host.clone(), both.clone()));
                 Ok((found, slower))
             }
@@ -154,29 +159,40 @@ impl Resolver {
     /// If the last IPv4 addresses have led to no suitable server, the server may now need IPv6. The other lookup can take
     /// seconds, so only later attempts use its result.
     fn try_both_unless_connected(self: &Arc<Self>, host: &str) {
-        let mut names = self.ipv4_first.locked();
-        let Some(state) = names.get_mut(host) else { return };
-        if std::mem::take(&mut state.has_connected)
-            || std::mem::replace(&mut state.is_trying_both, true)
-        {
-            return;
+        let is_due = self.with_state(host, |name| {
+            name.ipv4_first.as_mut().is_some_and(|state| {
+                !std::mem::take(&mut state.has_connected)
+                    && !std::mem::replace(&mut state.is_trying_both, true)
+            })
+        });
+        if is_due {
+            let both = self.start_lookup(host, 0);
+            tokio::spawn(Arc::clone(self).note_result_of_both(host.to_owned(), both));
         }
-        tokio::spawn(
-            Arc::clone(self).note_result_of_both(host.to_owned(), self.start_lookup(host, 0)),
-        );
     }
 
     /// Waits for a lookup of both families. If it finds an IPv6 address, the name no longer starts with IPv4.
     async fn note_result_of_both(self: Arc<Self>, host: String, both: Lookup) {
         let has_ipv6 = both.await.is_ok_and(|found| found.iter().any(SocketAddr::is_ipv6));
-        let mut names = self.ipv4_first.locked();
-        if has_ipv6 {
-            names.remove(&host);
-            self.slow_with_ipv6.locked().insert(host);
-        } else if let Some(state) = names.get_mut(&host) {
-            state.is_trying_both = false;
-            state.slower = None;
+        self.with_state(&host, |name| {
+            if has_ipv6 {
+                *name = NameState { ipv4_first: None, is_slow_with_ipv6: true };
+            } else if let Some(state) = &mut name.ipv4_first {
+                state.is_trying_both = false;
+                state.slower = None;
+            }
+        });
+    }
+
+    /// Reads or changes the state of a name. The state of a new name is not stored.
+    fn with_state<T>(&self, host: &str, access: impl FnOnce(&mut NameState) -> T) -> T {
+        let mut names = self.names.locked();
+        let mut name = names.remove(host).unwrap_or_default();
+        let result = access(&mut name);
+        if name.ipv4_first.is_some() || name.is_slow_with_ipv6 {
+            names.insert(host.to_owned(), name);
         }
+        result
     }
 
     fn start_lookup(&self, host: &str, family: u8) -> Lookup {
