@@ -5,17 +5,20 @@
 
 const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
+const { once } = require('node:events');
 const fs = require('node:fs');
+const net = require('node:net');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { clientFor, sentinelsFor } = require('../support/fixtures');
+const { clientFor, proxiesFor, sentinelsFor } = require('../support/fixtures');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startNameServer } = require('../support/name-server');
 const { nextEvent } = require('../support/next-event');
 const { inOwnNetwork } = require('../support/own-network');
+const { pollUntil } = require('../support/poll-until');
 
 /** Nobody is there, and nobody says so: what is sent is lost. */
 const FILTERED = '10.9.0.2';
@@ -242,6 +245,36 @@ function inside() {
         const { client } = open(t, name, { connectTimeout: 60_000, commandDeadline: 10_000 });
         assert.equal(await client.echo(name), name);
       }
+    });
+
+    it('with an unreachable address is tried again at the one that has refused', async (t) => {
+      names.set('restart.test', { a: ['127.0.0.1', FILTERED] });
+      const { proxies, setMode } = await proxiesFor(t, [redis]);
+      await setMode('refuse');
+      const asked = questionsDuring(t, /^restart/);
+      const patience = { connectTimeout: 60_000, commandDeadline: 20_000 };
+      const reply = open(t, 'restart.test', { port: proxies[0].port, family: 4, ...patience }).client.ping();
+
+      await pollUntil(() => asked.length >= 3);
+      await setMode('pass');
+      assert.equal(await reply, 'PONG');
+    });
+
+    it('with an unreachable address is not tried again at one whose handshake has failed', async (t) => {
+      names.set('full.test', { a: ['127.0.0.1', FILTERED] });
+      let accepted = 0;
+      const server = net.createServer((socket) => {
+        accepted++;
+        socket.on('error', () => {}).resume();
+        socket.end('-ERR max number of clients reached\r\n');
+      });
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      t.after(() => server.close());
+      const asked = questionsDuring(t, /^full/);
+      open(t, 'full.test', { port: server.address().port, family: 4, connectTimeout: 60_000 });
+
+      await pollUntil(() => accepted > 0 && asked.length >= 4);
+      assert.equal(accepted, 1);
     });
   });
 

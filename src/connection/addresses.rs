@@ -59,7 +59,10 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
                     next_start = Instant::now() + HANDSHAKE_HEAD_START;
                 }
                 Err(error) => {
-                    outcome.note_connect_error(Error::io("connect", &error));
+                    let error = Error::io("connect", &error);
+                    // The server may be restarting, so a refused address counts as new again.
+                    known.retain(|other| *other != ip || !error.is_refused());
+                    outcome.note_connect_error(error);
                     next_start = Instant::now();
                 }
             },
