@@ -155,6 +155,8 @@ pub struct Timings {
     pub heartbeat: Option<Duration>,
     /// After this long without data, with commands in flight, the client checks whether the connection is dead.
     pub suspect: Duration,
+    /// Without Sentinels, a connection that is silent for this long gives way to another master at its address.
+    pub socket: Option<Duration>,
     /// How long writes wait for a failover that makes no progress.
     pub hold: Duration,
     /// The delay between attempts to connect grows from `first_delay` to `max_delay`.
@@ -262,6 +264,7 @@ impl Config {
                 sentinel: None,
                 heartbeat: Some(Duration::from_millis(500)),
                 suspect: Duration::from_secs(1),
+                socket: None,
                 hold: Duration::from_secs(3),
                 first_delay: Duration::from_millis(50),
                 max_delay: Duration::from_secs(2),

@@ -2,14 +2,14 @@
 'use strict';
 
 // Without Sentinels, the address of a Service, a load balancer or a DNS name may lead to another master
-// after a while. The connections to the old master, which is a replica by then, stay open.
+// after a while. The connections to the old master, which is a replica or hangs by then, stay open.
 
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { clientGroup } = require('../support/fixtures');
+const { clientFor, clientGroup, proxiesFor, redisFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
@@ -82,5 +82,80 @@ describe('when the master behind one address became a replica', () => {
     assert.ok(address.accepted - connections <= 5, `${address.accepted - connections} new connections`);
     address.target = next;
     assert.match(await write, /^OK|^READONLY/);
+  });
+});
+
+describe('when the master behind one address hangs', { concurrency: true }, () => {
+  const TIMEOUT_MS = 200;
+
+  /** Returns a client whose master hangs, and the proxy, which then leads to `successor`. */
+  async function hungClient(t, open) {
+    const [master, successor] = await Promise.all([redisFor(t), redisFor(t)]);
+    await Promise.all([master.cli('SET', 'k', 'old'), successor.cli('SET', 'k', 'new')]);
+    const [proxy] = (await proxiesFor(t, [master])).proxies;
+    const client = open({ host: proxy.host, port: proxy.port });
+    t.after(() => client.disconnect());
+    await client.ping();
+    master.pause();
+    proxy.target = successor;
+    return { client, master, successor, proxy };
+  }
+
+  /** The second check begins only after the first has left the connection in place. */
+  function twoChecks(proxy) {
+    const before = proxy.accepted;
+    return pollUntil(() => proxy.accepted >= before + 2);
+  }
+
+  it('a client with socketTimeout continues on the next master, and repeats no unsafe write', async (t) => {
+    const { client, successor } = await hungClient(t, (at) => create({ ...at, socketTimeout: TIMEOUT_MS }));
+    const warnings = [];
+    client.on('warning', ({ code }) => warnings.push(code));
+
+    const [write, read] = [client.incr('n'), client.get('k')];
+    await assert.rejects(write, { code: 'ERR_REDIS_MAYBE_EXECUTED', message: /leads to another server/ });
+    assert.deepEqual([await read, await successor.cli('GET', 'n')], ['new', null]);
+    await pollUntil(() => warnings.includes('REDIS_MASTER_MOVED'));
+  });
+
+  it('a duplicate inherits socketTimeout, and waits for it although suspectAfter is shorter', async (t) => {
+    const open = (at) =>
+      create({ ...at, socketTimeout: 1000, lazyConnect: true }).duplicate({ suspectAfter: 50 });
+    const { client } = await hungClient(t, open);
+    const start = performance.now();
+    assert.equal(await client.get('k'), 'new');
+    assert.ok(performance.now() - start > 900);
+  });
+
+  for (const [name, open] of Object.entries({
+    'a client without socketTimeout': (at) => create({ ...at, suspectAfter: TIMEOUT_MS }),
+    'a duplicate that turns socketTimeout off': (at) =>
+      create({ ...at, socketTimeout: TIMEOUT_MS, lazyConnect: true }).duplicate({ socketTimeout: 0 })
+  })) {
+    it(`${name} waits for the old master`, async (t) => {
+      const { client, master, proxy } = await hungClient(t, open);
+      const read = client.get('k');
+      await twoChecks(proxy);
+      master.resume();
+      assert.equal(await read, 'old');
+    });
+  }
+
+  it('a client with socketTimeout does not leave for a replica', async (t) => {
+    const open = (at) => create({ ...at, socketTimeout: TIMEOUT_MS });
+    const { client, master, successor, proxy } = await hungClient(t, open);
+    await successor.cli('REPLICAOF', master.host, master.port);
+    const read = client.get('k');
+    await twoChecks(proxy);
+    master.resume();
+    assert.equal(await read, 'old');
+  });
+
+  it('a client with socketTimeout waits for a server that only pauses its writes', async (t) => {
+    const { host, port } = await redisFor(t);
+    const { client } = clientFor(t, { host, port, socketTimeout: TIMEOUT_MS });
+    const id = await client.client('ID');
+    await client.client('PAUSE', 5 * TIMEOUT_MS, 'WRITE');
+    assert.deepEqual([await client.incr('n'), await client.client('ID')], [1, id]);
   });
 });

@@ -2,7 +2,7 @@
 
 const { checkOptions, isUnset } = require('./check-options');
 const { parseArguments } = require('./connection-string');
-const { WAITS_FOR_ANSWER } = require('./deadlines');
+const { SOCKET_TIMEOUT, WAITS_FOR_ANSWER } = require('./deadlines');
 const { withoutEmptyValues } = require('./empty-values');
 const { addImplicitDefaults } = require('./implicit-defaults');
 const { readOrIgnore, warnOnce } = require('./lenient-option');
@@ -81,6 +81,8 @@ function readOptions(args) {
   const { origins } = args.find((arg) => arg?.origins) ?? {};
   if (origins) Object.defineProperty(options, 'origins', { value: origins });
   if (args.some((arg) => arg?.[WAITS_FOR_ANSWER])) options[WAITS_FOR_ANSWER] = true;
+  const original = args.find((arg) => arg?.[SOCKET_TIMEOUT]);
+  if (original && !('socketTimeout' in raw)) options[SOCKET_TIMEOUT] = original[SOCKET_TIMEOUT];
 
   options.sentinels = readSentinels(options);
   readAddress(options);
@@ -140,7 +142,9 @@ function readNumbers(options) {
     else if (options[option] !== undefined) options[option] = readRange(option, options[option], ...range);
     const alias = ALIASES[option];
     // As in Node.js, 0 means the default.
-    if (alias) options[option] = readOrIgnore(options, alias, readAny) || options[option];
+    const aliasValue = alias && readOrIgnore(options, alias, readAny);
+    if (aliasValue) options[option] = aliasValue;
+    if (aliasValue && alias === 'socketTimeout') options[SOCKET_TIMEOUT] = aliasValue;
     delete options[alias];
   }
 }

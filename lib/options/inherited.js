@@ -1,6 +1,6 @@
 'use strict';
 
-const { WAITS_FOR_ANSWER } = require('./deadlines');
+const { SOCKET_TIMEOUT, WAITS_FOR_ANSWER } = require('./deadlines');
 const { resolveFalseRetries } = require('./implicit-defaults');
 const { CLIENT } = require('./table');
 const { hiddenSecretsOf } = require('./secrets');
@@ -36,6 +36,7 @@ function copyOptions(given) {
     ...hiddenSecretsOf(given),
     ...visible,
     ...resolveFalseRetries(visible),
+    ...(given[SOCKET_TIMEOUT] && { [SOCKET_TIMEOUT]: given[SOCKET_TIMEOUT] }),
     ...(given[WAITS_FOR_ANSWER] && { [WAITS_FOR_ANSWER]: true })
   };
 }

@@ -219,7 +219,7 @@ const SUPPORTED = {
   socketTimeout: {
     type: 'number',
     description:
-      'This is another name for `suspectAfter`. The client does not close a connection only because the server has been silent for this long.'
+      'This sets `suspectAfter`. Without Sentinels, the client also leaves a server that has been silent for this long, once another server answers as a master at the same address. To tell the servers apart, it needs `INFO` and `CLIENT ID`. Silence alone does not close a connection.'
   },
   commandTimeout: {
     type: 'number',

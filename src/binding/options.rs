@@ -137,6 +137,8 @@ pub struct NativeOptions {
     pub heartbeat_interval: Option<u32>,
     /// After this much silence, the client checks whether the connection is dead.
     pub suspect_after: u32,
+    /// After this much silence, the client may leave for another master at the same address.
+    pub socket_timeout: Option<u32>,
     /// The longest time for which writes are held.
     pub hold_limit: u32,
     /// First delay between attempts.
@@ -237,6 +239,7 @@ impl TryFrom<NativeOptions> for Config {
                 sentinel: options.sentinel_timeout.map(ms),
                 heartbeat: options.heartbeat_interval.map(ms),
                 suspect: ms(options.suspect_after),
+                socket: options.socket_timeout.map(ms),
                 hold: ms(options.hold_limit),
                 first_delay: ms(options.reconnect_delay),
                 max_delay: ms(options.reconnect_delay_max),

@@ -89,6 +89,14 @@ pub fn same_server(checker: &Connection, other: &Connection) -> Option<i64> {
     (asked.server == known.server).then_some(known.client_id)
 }
 
+/// True if the connections lead to different servers. False also if one of them hides its run id.
+pub fn is_other_server(checker: &Connection, other: &Connection) -> bool {
+    checker
+        .identity()
+        .zip(other.identity())
+        .is_some_and(|(asked, known)| asked.server != known.server)
+}
+
 fn line_of(list: &str, id: i64) -> Option<&str> {
     // In RESP3, this is a verbatim string.
     let list = list.strip_prefix("txt:").unwrap_or(list);

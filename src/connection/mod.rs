@@ -17,7 +17,9 @@ mod tcp_acks;
 pub use certificate_check::watch_certificates;
 #[cfg(test)]
 pub use client_list::Identity;
-pub use client_list::{Activity, close_other, close_postponed, query_activity, same_server};
+pub use client_list::{
+    Activity, close_other, close_postponed, is_other_server, query_activity, same_server,
+};
 pub use dial::{connect_resolved, connect_stream, dial};
 pub use handshake::unavailable_commands;
 pub use poller::{LoopRegistration, SocketId, SocketSet};

@@ -75,6 +75,16 @@ impl Notice {
         )
     }
 
+    /// The warning for a client that leaves a silent server for another master at the same address.
+    pub fn silent_master_moved(server: &Address) -> Self {
+        Self::Warning(
+            "REDIS_MASTER_MOVED",
+            format!(
+                "{server} has not replied within socketTimeout; its address now leads to another master, which is used"
+            ),
+        )
+    }
+
     /// The warning for a Sentinel that is used as a data node. It is not an error, because some clients query a
     /// Sentinel on purpose.
     pub fn sentinel_as_node(server: impl Display) -> Self {

@@ -1,7 +1,7 @@
 //! Executes a connection attempt of the state machine.
 
 use super::kept_socket::check_kept_socket;
-use super::liveness::wait_until_dead;
+use super::liveness::{is_replaced, wait_until_dead};
 use crate::address::Address;
 use crate::client::{Client, Generation, Input};
 use crate::config::Config;
@@ -10,6 +10,7 @@ use crate::connection::{
 };
 use crate::dispatcher::Directive;
 use crate::error::Error;
+use crate::outbox::Notice;
 use crate::session::actions::Purpose;
 use crate::time::{Millis, duration, millis, poll_delay};
 use std::time::Instant;
@@ -19,7 +20,7 @@ use tokio::time::{sleep, timeout};
 const MIN_LOADING_RETRY_MS: Millis = 100;
 
 /// Connects to a node, and waits while it loads its dataset. For a promotion, also waits until the node reports the
-/// master role. For a liveness check, also waits until the silent connection is proven to be dead.
+/// master role. For a liveness check, also waits until the silent connection is proven to be dead or replaced.
 pub(super) async fn connect(
     config: &Config,
     client: &Client,
@@ -62,10 +63,12 @@ pub(super) async fn connect(
     }
 
     if purpose == Purpose::CheckLiveness {
-        wait_until_dead(client, &connection, |silent| {
-            client.send_input(Input::ConnectionBusy(silent));
-        })
-        .await?;
+        if is_replaced(config, client, &connection, replication.role) {
+            connection.warn(Notice::silent_master_moved(&node));
+        } else {
+            let on_busy = |silent| client.send_input(Input::ConnectionBusy(silent));
+            wait_until_dead(client, &connection, on_busy).await?;
+        }
     }
 
     check_kept_socket(client, &connection, config.timings.connect).await?;

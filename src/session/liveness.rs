@@ -4,7 +4,8 @@
 //! network may be slow. So the client asks the server about the connection.
 
 use crate::client::{Client, Generation};
-use crate::connection::{Activity, Connection, query_activity};
+use crate::config::Config;
+use crate::connection::{Activity, Connection, Role, is_other_server, query_activity};
 use crate::error::Error;
 use crate::time::{Millis, duration, timeout_with_rtt};
 use tokio::time::{sleep, timeout};
@@ -16,6 +17,21 @@ const MAX_CHECK_INTERVAL_MS: Millis = 5_000;
 const QUERY_TIMEOUT_MS: Millis = 1_000;
 /// The extra time that TCP gets to retransmit after an interruption.
 const RETRANSMISSION_MARGIN_MS: Millis = 500;
+
+/// True if the current connection has been silent for `socketTimeout`, and `checker` has reached another master. With
+/// Sentinels, only they decide which node is the master.
+pub(super) fn is_replaced(
+    config: &Config,
+    client: &Client,
+    checker: &Connection,
+    role: Role,
+) -> bool {
+    let is_overdue = config.timings.socket.is_some_and(|it| duration(client.silent_for()) >= it);
+    is_overdue
+        && config.group().is_none()
+        && role == Role::Master
+        && client.dispatcher().connection().is_some_and(|silent| is_other_server(checker, silent))
+}
 
 /// Returns once the current connection is proven to be dead, and fails if that cannot be determined. Calls `on_busy`
 /// whenever the server is working for the connection.

@@ -4,7 +4,7 @@ const { debuglog } = require('node:util');
 const { arena, entries } = require('../batch');
 const { TCP_KEEP_ALIVE_MS } = require('../durations');
 const { ConfigurationError } = require('../../options/configuration-error');
-const { deadlinesOf } = require('../../options/deadlines');
+const { SOCKET_TIMEOUT, deadlinesOf } = require('../../options/deadlines');
 const { entriesWithInherited } = require('../../options/inherited');
 const { isDefaultStrategy } = require('../../options/retry-strategy');
 const { passDefaultCas } = require('./default-cas');
@@ -83,6 +83,7 @@ function nativeOptions(options, hasOwnTls = true) {
     natFunction: typeof options.natMap === 'function',
     // As in ioredis, 0 means no limit.
     connectTimeout: options.connectTimeout || 2 ** 31,
+    socketTimeout: /** @type {any} */ (options)[SOCKET_TIMEOUT],
     deadlines: deadlinesOf(options),
     asksRetry: isAsked(options, 'retryStrategy') || isAsked(options, 'sentinelRetryStrategy'),
     maxRetries: typeof options.maxRetriesPerRequest === 'number' ? options.maxRetriesPerRequest : undefined,

@@ -4,7 +4,7 @@ use super::Driver;
 use crate::address::Address;
 use crate::client::{Generation, Input, read_replies};
 use crate::config::{Endpoint, WantedRole};
-use crate::connection::{Connection, Replication, same_server};
+use crate::connection::{Connection, Replication, is_other_server, same_server};
 use crate::contain::contain_task;
 use crate::dispatcher::{Directive, Retired};
 use crate::error::Error;
@@ -159,9 +159,22 @@ impl Driver {
     }
 
     fn attach(&mut self, generation: Generation, reason: &str) {
-        let Some(DialState::Ready(connection, replication, _)) = self.dials.remove(&generation)
+        let Some(DialState::Ready(connection, replication, purpose)) =
+            self.dials.remove(&generation)
         else {
             return;
+        };
+
+        let has_moved = purpose == Purpose::CheckLiveness
+            && self
+                .client
+                .dispatcher()
+                .connection()
+                .is_some_and(|old| is_other_server(&connection, old));
+        let reason = if has_moved {
+            "the server is silent, and its address leads to another server"
+        } else {
+            reason
         };
 
         self.reports.resume(&self.client);
