@@ -135,6 +135,14 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
       await assertBothReport(t, mixed, /REDIS_SENTINEL_STRANGER/, cause),
       /odd number|differ/
     );
+
+    // With one Sentinel of each deployment, neither has a majority, so neither is the stranger.
+    const tied = [old.sentinels[0], sentinels[0]].map(at).join();
+    const { stdout } = await runCommand(['doctor', '--json'], {
+      env: { ...env, JAMBONES_REDIS_SENTINELS: tied }
+    });
+    const ids = JSON.parse(stdout).findings.map(({ id }) => id);
+    assert.deepEqual([ids.includes('sentinels-disagree'), ids.includes('sentinel-stranger')], [true, false]);
   });
 
   it('the name of a variable is misspelt', async (t) => {

@@ -122,6 +122,13 @@ const CASES = {
       '10.0.0.9:6379': 'unknown: unknown, not examined'
     }
   ],
+  'two Sentinels that disagree, so that neither has a majority': [
+    [sentinel({ names: '10.0.0.9:6379' }), (facts) => stopServer(facts, 2)],
+    {
+      [SENTINEL]: 'Sentinel: names 10.0.0.9:6379, disagrees',
+      '10.0.0.1:26379': `Sentinel: names ${MASTER}, disagrees`
+    }
+  ],
   'a Sentinel of another deployment': [
     [
       sentinel({ names: '10.0.0.9:6379' }),

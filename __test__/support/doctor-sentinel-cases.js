@@ -122,6 +122,12 @@ const SENTINEL_CASES = {
     },
     ['even-sentinels', 'warning', /4 Sentinels tolerate the loss of 1, no more than 3 would/]
   ],
+  'half of four Sentinels would remain': [
+    (f) => {
+      for (const one of f.sentinels) one.master.otherSentinels = 3;
+    },
+    ['no-majority', 'failure', /2 of 4 Sentinels can vote, and a failover needs 3 \(quorum 2, majority 3\)/]
+  ],
   'two Sentinels on a machine': [
     (f) => Object.assign(f.sentinels[1], { address: '10.0.0.1:26380' }),
     ['sentinels-share-a-host', 'warning', /10\.0\.0\.1/]
