@@ -79,6 +79,18 @@ it('the flag master_down on a peer does not mean that the peer is down', () => {
   assert.deepEqual(problemsIn(facts), []);
 });
 
+it('says once that no replica can be promoted, although the Sentinels list them differently', () => {
+  const facts = healthyFacts();
+  for (const node of facts.nodes) node.reach = { ok: false, ms: 1, code: 'ECONNREFUSED', message: 'no' };
+  for (const { master, replicas } of facts.sentinels)
+    for (const { flags } of [master, ...replicas]) flags.push('s_down');
+  facts.sentinels[1].replicas.reverse();
+  assert.deepEqual(
+    problemsIn(facts).flatMap(({ id, text }) => (id === 'no-candidate' ? text : [])),
+    ['no replica can be promoted: 10.0.0.2:6379 is down; 10.0.0.3:6379 is down']
+  );
+});
+
 describe('findings for a planned failover', () => {
   const calm = {
     from: 'a:1',

@@ -144,6 +144,15 @@ const reasonsText = (obstacles) => obstacles.map(({ address, reason }) => `${add
 const remediesText = (obstacles) => [...new Set(obstacles.map(({ remedy }) => remedy))].join(' ');
 
 /**
+ * @param {Obstacle[]} obstacles as several Sentinels see them, each in its own order
+ * @returns {Obstacle[]} one for each replica, sorted by address
+ */
+const merged = (obstacles) =>
+  [...new Map(obstacles.map((one) => [one.address, one])).values()].sort((a, b) =>
+    a.address.localeCompare(b.address, 'en', { numeric: true })
+  );
+
+/**
  * @param {SentinelFacts} leader
  * @param {Scene} scene
  * @returns {{leader: SentinelFacts, candidates: ReplicaFacts[], obstacles: Obstacle[], outdated: Obstacle[],
@@ -233,10 +242,13 @@ function select(leaders, scene) {
   // With a requested replica, the command sets the priorities, and picks a leader that sees that replica.
   if (scene.to && candidates.length > 0) return { choices, candidates, findings: [] };
 
+  // If no leader has a candidate, all of them give the same finding.
+  const isGeneral = candidates.length === 0;
+  const obstacles = merged(views.flatMap((view) => view.obstacles));
   const findings = views.flatMap((view) =>
     view.candidates.length > 0
       ? view.outdated.map(outdatedChoice)
-      : noCandidate(view, candidates.length === 0, scene)
+      : noCandidate(isGeneral ? { ...view, obstacles } : view, isGeneral, scene)
   );
   return { choices, candidates, findings };
 }
@@ -251,9 +263,7 @@ function describeReplicas(candidates, scene) {
   const obstacles = scene.monitoring.flatMap((sentinel) =>
     listedBy(sentinel, scene).flatMap((one) => obstacleOf(one, sentinel, scene) ?? [])
   );
-  const lost = [...new Map(obstacles.map((one) => [one.address, one])).values()].filter(
-    (one) => !one.isLoading
-  );
+  const lost = merged(obstacles).filter((one) => !one.isLoading);
 
   const fit = candidates.filter((address) => !isUnfit(address, scene));
   const findings =
