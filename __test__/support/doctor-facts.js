@@ -73,6 +73,7 @@ function node(address) {
     flavour: 'Redis',
     user: 'app',
     offset: 1000,
+    missingBytes: isMaster ? undefined : 0,
     replicas: isMaster
       ? REPLICAS.map((replica) => ({ address: replica, state: 'online', offset: 1000, lag: 0 }))
       : undefined,

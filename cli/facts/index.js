@@ -12,6 +12,7 @@ const { addressesOf, nodesInUse } = require('../connection/local-sockets');
 const { areAllUnreachable, isSameProcess } = require('./server-state');
 const { collectNode } = require('./node');
 const { collectPromotion } = require('./promotion');
+const { collectReplicaLag } = require('./replica-lag');
 const { collectTls } = require('./tls');
 
 /** @typedef {import('./types').SentinelFacts} SentinelFacts */
@@ -176,6 +177,7 @@ async function collect(env, onProgress = () => {}, pid = undefined, operator = u
 
   refreshLinkStatus(facts);
   facts.unannounced = await collectUnannounced(facts, options);
+  await collectReplicaLag(facts, options);
   facts.upstream = await collectUpstream(facts, options);
   if (facts.sentinels.some(({ names }) => names)) facts.hosts = await resolveHosts(facts);
   await collectPromotion(facts, operator ?? options);

@@ -121,6 +121,8 @@ export interface NodeFacts {
   flavour?: string;
   user?: string;
   offset?: number;
+  /** How much of the master's data a linked replica still lacked a second after the master was examined. */
+  missingBytes?: number;
   /** The replicas that a master reports; `lag` is in seconds. */
   replicas?: { address: string; state: string; offset: number; lag: number }[];
   /** The number of online replicas that a master lists in ROLE. */

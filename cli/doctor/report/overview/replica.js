@@ -20,6 +20,12 @@ function durationText(seconds) {
   return `${Math.floor(seconds / length)} ${unit}`;
 }
 
+/** @param {number} bytes */
+function sizeText(bytes) {
+  if (bytes >= 2 ** 20) return `${Math.round(bytes / 2 ** 20)} MB`;
+  return bytes >= 1024 ? `${Math.round(bytes / 1024)} kB` : `${bytes} bytes`;
+}
+
 /**
  * @param {NodeFacts} replica whose link is up
  * @param {NodeFacts | undefined} master
@@ -36,7 +42,8 @@ function lagState(replica, master) {
   const seconds = Number(entry?.lag);
 
   if (seconds > MAX_LAG_SECONDS) return doubtful(`lags ${durationText(seconds)} behind`);
-  if (bytes > MAX_LAG_BYTES) return doubtful(`lags ${Math.round(bytes / 2 ** 20)} MB behind`);
+  if (bytes > MAX_LAG_BYTES) return doubtful(`lags ${sizeText(bytes)} behind`);
+  if (replica.missingBytes) return doubtful(`lags ${sizeText(replica.missingBytes)} behind`);
   return Number.isNaN(bytes + seconds) ? doubtful('link up, lag unknown') : healthy('in sync');
 }
 
