@@ -5,7 +5,7 @@ const { Redis } = require('../../../lib/client/redis');
 const { coloursFor } = require('../../terminal/colours');
 const { messageWithCode } = require('../../../lib/errors');
 const { rounded } = require('../../checks/connection-errors');
-const { isProblem } = require('../report');
+const { OpenProblems } = require('./open-problems');
 const { Screen } = require('./screen');
 const { watchSentinel } = require('./sentinels');
 
@@ -76,21 +76,6 @@ function showStatus(client, screen) {
   }, STATUS_INTERVAL_MS);
 }
 
-/** @param {Finding} finding */
-const toLine = ({ level, text, advice }) => `${level}: ${text}${advice ? ` -> ${advice}` : ''}`;
-
-/**
- * Shows new findings, and those that have disappeared.
- * @param {Report} before
- * @param {Report} now
- * @param {Screen} screen
- */
-function showChangedFindings(before, now, screen) {
-  const [old, fresh] = [before, now].map(({ findings }) => findings.filter(isProblem).map(toLine));
-  for (const line of fresh) if (!old.includes(line)) screen.event(line);
-  for (const line of old) if (!fresh.includes(line)) screen.event(`resolved: ${line}`);
-}
-
 /**
  * Repeats the checks at intervals until the signal is aborted.
  * @param {Report} first
@@ -100,13 +85,13 @@ function showChangedFindings(before, now, screen) {
  * @returns {Promise<Report>} the last report
  */
 async function keepExamining(first, examine, screen, signal) {
+  const problems = new OpenProblems(first);
   let report = first;
   for (;;) {
     await sleep(CHECK_INTERVAL_MS, undefined, { signal }).catch(() => {});
     if (signal.aborted) return report;
-    const now = await examine();
-    showChangedFindings(report, now, screen);
-    report = now;
+    report = await examine();
+    for (const line of problems.update(report)) screen.event(line);
   }
 }
 

@@ -1,0 +1,98 @@
+'use strict';
+
+// What `doctor --watch` prints about the findings of consecutive reports.
+
+const assert = require('node:assert/strict');
+const { describe, it } = require('node:test');
+const { runChecks } = require('../../cli/checks');
+const { OpenProblems } = require('../../cli/doctor/watch/open-problems');
+const { healthyFacts } = require('../support/doctor-facts');
+const { stopServer } = require('./reports');
+
+const GB = 2 ** 30;
+
+const healthy = () => {};
+const lags =
+  (...seconds) =>
+  (facts) => {
+    for (const [i, lag] of seconds.entries()) facts.nodes[0].replicas[i].lag = lag;
+  };
+const master = (fields) => (facts) => Object.assign(facts.nodes[0], fields);
+const stopped =
+  (...indexes) =>
+  (facts) => {
+    for (const index of indexes) stopServer(facts, index);
+  };
+const slow =
+  (...indexes) =>
+  (facts) => {
+    for (const index of indexes) facts.nodes[index].rtt = 30;
+  };
+const direct =
+  (...pids) =>
+  (facts) => {
+    const client = { program: 'mediajam', route: 'direct', address: '10.0.0.1:6379' };
+    facts.fixedAddressClients = pids.map((pid) => ({ ...client, pid }));
+  };
+
+/** @returns {string[][]} the lines that are printed for each report after the first */
+function watch(...changes) {
+  const [first, ...later] = changes.map((change) => {
+    const facts = healthyFacts();
+    change(facts);
+    return { facts, findings: runChecks(facts) };
+  });
+  const problems = new OpenProblems(first);
+  return later.map((report) => problems.update(report));
+}
+
+/** The changes to healthy facts. Only the last one ends the problem that the pattern matches. */
+const CASES = {
+  'a lag that grows': [[lags(6), lags(16), lags(26), healthy], /10\.0\.0\.2:6379 is 0 bytes and 26 s behind/],
+  'the lag of one of two replicas': [[lags(6, 6), lags(16, 16), lags(0, 26)], /10\.0\.0\.2:6379 .* behind/],
+  'a lag of a replica that the master drops': [[lags(56), stopped(1), stopped(1), healthy], /56 s behind/],
+  'memory that fills up until writes fail': [
+    [
+      master({ usedMemory: 1.7 * GB }),
+      master({ usedMemory: 1.9 * GB }),
+      master({ usedMemory: 2 * GB, write: 'OOM no' }),
+      healthy
+    ],
+    /uses \d+ MB of/
+  ],
+  'memory of a node that stops replying': [[master({ usedMemory: 1.9 * GB }), stopped(0), healthy], /uses/],
+  'a number of clients that grows': [
+    [master({ clients: 9000 }), master({ clients: 9500 }), healthy],
+    /clients/
+  ],
+  'a slow network': [[master({ rtt: 30 }), master({ rtt: 45 }), healthy], /round trip/],
+  'a list of slow nodes that changes': [[slow(1), slow(0, 1), slow(1), healthy], /round trip/],
+  'one of two clients of the same node': [[direct(7, 8), direct(7, 8), direct(8)], /process 7/]
+};
+
+describe('doctor --watch', () => {
+  for (const [title, [changes, pattern]] of Object.entries(CASES)) {
+    it(`reports as resolved only at its end: ${title}`, () => {
+      const counts = watch(...changes).map(
+        (lines) => lines.filter((line) => line.startsWith('resolved: ') && pattern.test(line)).length
+      );
+      assert.deepEqual(counts, [...Array(changes.length - 2).fill(0), 1]);
+    });
+  }
+
+  it('prints a problem when it appears or changes, and not while it stays the same', () => {
+    const texts = watch(healthy, lags(6), lags(6), lags(16)).map((lines) => lines.join('\n'));
+    assert.match(texts[0], /^warning: replica .* 6 s behind[^\n]*$/);
+    assert.equal(texts[1], '');
+    assert.match(texts[2], /^warning: replica .* 16 s behind[^\n]*$/);
+  });
+
+  it('reports each problem of a stopped server as resolved when it is back', () => {
+    const [appeared, ended] = watch(healthy, stopped(2), healthy);
+    assert.ok(appeared.length > 1);
+    assert.deepEqual(
+      ended,
+      appeared.map((line) => `resolved: ${line}`)
+    );
+  });
+});

@@ -1,0 +1,101 @@
+'use strict';
+
+// Compares the findings of consecutive reports. The text of a finding changes with the figures in it, so a
+// problem is identified by its id and by the servers that it names.
+
+const { isProblem } = require('../report');
+
+/** @typedef {import('../../checks/types').Finding} Finding */
+/** @typedef {import('../../facts/types').Facts} Facts */
+/** @typedef {{facts: Facts, findings: Finding[]}} Report */
+
+/**
+ * @typedef {object} Problem
+ * @property {Finding} finding
+ * @property {string} line
+ * @property {string[]} servers those that its text names, beginning with the one that it is about
+ * @property {boolean} wasMeasured whether doctor could examine that server
+ */
+
+/** @param {Facts} facts */
+const listedReplicas = ({ nodes }) => nodes.flatMap(({ replicas = [] }) => replicas);
+
+/**
+ * @param {Finding} finding
+ * @param {string} server
+ * @param {Facts} facts
+ * @returns {boolean} whether the facts can show that finding about that server
+ */
+function isMeasured({ id }, server, facts) {
+  const examined = [...facts.nodes, ...facts.sentinels].find(({ address }) => address === server);
+  // A master reports the lag of a replica only while that replica is connected.
+  if (id === 'replica-lags' && examined?.role !== 'master')
+    return listedReplicas(facts).some(({ address, state }) => address === server && state === 'online');
+  return Boolean(examined?.reach.ok);
+}
+
+/**
+ * @param {Report} report
+ * @returns {Problem[]} its warnings and failures, including those that are a consequence of another one
+ */
+function problemsIn({ facts, findings }) {
+  const known = [...facts.nodes, ...facts.sentinels, ...listedReplicas(facts)].map(({ address }) => address);
+  return findings
+    .filter(({ level }) => level !== 'ok')
+    .map((finding) => {
+      const { level, text, advice } = finding;
+      const servers = text.split(/[.:,;)]*(?: \(?|$)/).filter((word) => known.includes(word));
+      const line = `${level}: ${text}${advice ? ` -> ${advice}` : ''}`;
+      return { finding, line, servers, wasMeasured: isMeasured(finding, servers[0], facts) };
+    });
+}
+
+/** @type {(one: Problem, other: Problem) => boolean} */
+const isUnchanged = (one, other) => one.finding.text === other.finding.text;
+
+/** @type {(old: Problem, now: Problem) => boolean} */
+const isContinuedBy = (old, now) =>
+  old.finding.id === now.finding.id &&
+  (old.servers.length === 0 ||
+    now.servers.length === 0 ||
+    old.servers.includes(now.servers[0]) ||
+    now.servers.includes(old.servers[0]));
+
+/** The problems that have been printed, and have not ended yet. */
+class OpenProblems {
+  /** @type {Problem[]} */
+  #open;
+
+  /** @param {Report} first */
+  constructor(first) {
+    this.#open = problemsIn(first).filter(({ finding }) => isProblem(finding));
+  }
+
+  /**
+   * @param {Report} report
+   * @returns {string[]} a line for each problem that is new or has changed, and for each one that has ended
+   */
+  update(report) {
+    const before = this.#open;
+    const all = problemsIn(report);
+    const changed = all.filter((now) => !before.some((old) => isUnchanged(old, now)));
+
+    this.#open = all.filter(({ finding }) => isProblem(finding));
+    const lines = this.#open
+      .map(({ line }) => line)
+      .filter((line) => !before.some((old) => old.line === line));
+
+    for (const old of before) {
+      const now = all.find((one) => isUnchanged(old, one)) ?? changed.find((one) => isContinuedBy(old, one));
+      if (now && isProblem(now.finding)) continue;
+
+      // A problem has not ended if another one now reports its cause, or if doctor can no longer see it.
+      const isHidden = old.wasMeasured && !isMeasured(old.finding, old.servers[0], report.facts);
+      if (now || isHidden) this.#open.push(old);
+      else lines.push(`resolved: ${old.line}`);
+    }
+    return lines;
+  }
+}
+
+module.exports = { OpenProblems };
