@@ -1,46 +1,20 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { spawn, spawnSync } = require('node:child_process');
-const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
 const { runChecks } = require('../../cli/checks');
-const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { askOnce } = require('../../scripts/servers/resp-client');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { healthyFacts } = require('../support/doctor-facts');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
+const { examine, start, startAs } = require('./local-programs');
 
 const HAPROXY = '/usr/sbin/haproxy';
-
-function start(t, program, args, env = {}) {
-  const child = spawn(program, args, { env, stdio: ['pipe', 'pipe', 'ignore'] });
-  adopt(child);
-  t.after(() => child.kill('SIGKILL'));
-  return child;
-}
-
-/** Starts bash under the name of a jambonz program. `script` runs first, and `args` appear on its command line. */
-async function startAs(t, name, { env, args = [], script = 'true' }) {
-  const program = path.join(temporaryFolder('fixed-address-'), name);
-  fs.symlinkSync(String(spawnSync('sh', ['-c', 'command -v bash']).stdout).trim(), program);
-  const child = start(t, program, ['-c', `${script}; echo ready; read`, name, ...args], env);
-  await once(child.stdout, 'data');
-  return child;
-}
-
-async function examine(env) {
-  const report = JSON.parse((await runCommand(['doctor', '--json'], { env })).stdout);
-  const about = ({ pid }) =>
-    report.findings
-      .filter(({ text }) => text.includes(`(process ${pid})`))
-      .map(({ level, id }) => `${level} ${id}`);
-  return { ...report, about };
-}
 
 const variablesFor = ({ host, port }) => ({ JAMBONES_REDIS_HOST: host, JAMBONES_REDIS_PORT: String(port) });
 
@@ -57,19 +31,23 @@ describe('doctor and clients without Sentinel support', {
   it('reports each client that uses a data node directly, whether or not it is connected now', async (t) => {
     const { host, port } = deployment.master;
     const flags = ['--blacklist-redis-address', host, `--blacklist-redis-port=${port}`];
+    const sentinelFlags = [
+      `--blacklist-redis-sentinels=${deployment.env.JAMBONES_REDIS_SENTINELS}`,
+      `--blacklist-redis-master=${deployment.name}`
+    ];
     const xml = path.join(temporaryFolder('fixed-address-'), 'drachtio.conf.xml');
     fs.writeFileSync(xml, `<redis-address>localhost</redis-address><redis-port>${port}</redis-port>`);
     const services = [
       await startAs(t, 'mediajam', { env: variablesFor(deployment.replicas[0]) }),
       await startAs(t, 'drachtio', { args: flags }),
-      await startAs(t, 'drachtio', { args: ['-f', xml] })
+      await startAs(t, 'drachtio', { args: ['-f', xml] }),
+      // drachtio prefers an address to Sentinels.
+      await startAs(t, 'drachtio', { args: [...flags, ...sentinelFlags] })
     ];
     const cli = await startAs(t, 'redis-cli', { script: `exec 3<>/dev/tcp/${host}/${port}` });
     const unaffected = [
       await startAs(t, 'mediajam', { env: variablesFor({ host, port: await freePort() }) }),
-      await startAs(t, 'drachtio', {
-        args: [...flags, '--blacklist-redis-sentinels', deployment.env.JAMBONES_REDIS_SENTINELS]
-      })
+      await startAs(t, 'drachtio', { args: sentinelFlags })
     ];
     const report = await examine(deployment.env);
     for (const service of services) assert.deepEqual(report.about(service), ['failure client-direct']);

@@ -91,6 +91,7 @@ const FINDINGS = {
   'writes-not-held': { topic: 'failover', harm: 'data' },
   'writes-repeated': { topic: 'failover', harm: 'data' },
 
+  'blacklist-unreadable': { topic: 'access', harm: 'access' },
   'commands-allowed': { topic: 'access' },
   'commands-denied': { topic: 'access' },
   'commands-failed': { topic: 'access' },

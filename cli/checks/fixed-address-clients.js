@@ -55,11 +55,38 @@ function checkClient({ program, pid, route, address, problem }, { configuration,
 }
 
 /**
+ * @param {import('../facts/types').FixedAddressClient} client
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
+function checkBlacklist({ program, pid, blacklistProblem }, { configuration }) {
+  if (!blacklistProblem) return [];
+  const target =
+    configuration.mode === 'sentinel' || configuration.isProxy
+      ? 'the proxy, 127.0.0.1 and 6390, remove its password'
+      : 'a Redis that it can read';
+  return [
+    warning(
+      'blacklist-unreadable',
+      `${program} (process ${pid}) cannot read its blacklist, ` +
+        `which is empty after each start: ${blacklistProblem}`,
+      'drachtio 0.9 uses no TLS, and sends no password to Sentinels. ' +
+        'Its blacklist ignores JAMBONES_REDIS_HOST. ' +
+        `Set the blacklist's own address and port to ${target}, and restart drachtio. ` +
+        `See ${PAGE}#clients-without-sentinel-support`
+    )
+  ];
+}
+
+/**
  * @param {Facts} facts
  * @returns {Finding[]}
  */
 function checkFixedAddressClients(facts) {
-  const findings = (facts.fixedAddressClients ?? []).map((client) => checkClient(client, facts));
+  const findings = (facts.fixedAddressClients ?? []).flatMap((client) => [
+    ...(client.route === 'other' ? [] : [checkClient(client, facts)]),
+    ...checkBlacklist(client, facts)
+  ]);
   for (const { name, count } of facts.nodes.flatMap(({ proxyConnections = [] }) => proxyConnections))
     findings.push(
       ok('proxy-connections', `the proxy on ${name} has ${counted(count, 'connection')} to the master`)

@@ -2,7 +2,6 @@
 
 // Finds the programs on this machine that use Redis without Sentinel support, and how they reach it.
 
-const fs = require('node:fs');
 const { fromText, isLoopback, toText, translated } = require('../shared/address');
 const { dial } = require('../connection/dial');
 const { addressesOf, connectionsOfProcess } = require('../connection/local-sockets');
@@ -11,12 +10,13 @@ const {
   commandLineOf,
   commandNameOf,
   environmentOf,
-  ifReadable,
   processIds,
   readProcLink,
   sharesNamespace
 } = require('../shared/processes');
 const { roleIn } = require('../connection/replies');
+const { blacklistOf, tryBlacklist } = require('./blacklist');
+const { optionValue, readText } = require('./program-settings');
 const { locate } = require('./running-app/file-system');
 
 /** @typedef {import('../shared/types').Address} Address */
@@ -26,49 +26,25 @@ const { locate } = require('./running-app/file-system');
 const PROGRAMS = ['drachtio', 'mediajam', 'redis-cli', 'valkey-cli'];
 /** Where docs/operations/proxy.sh installs the configuration. */
 const PROXY_CONFIG = '/etc/jambonz-redis-proxy/haproxy.cfg';
-const DRACHTIO_CONFIG = '/etc/drachtio.conf.xml';
 const DEFAULT_PORT = 6379;
-
-/** @param {string} file */
-const readText = (file) => ifReadable(() => fs.readFileSync(file, 'utf8')) ?? '';
-
-/**
- * @param {string[]} args
- * @param {string} name
- * @returns {string | undefined} the value in `NAME VALUE` or `NAME=VALUE`
- */
-function optionValue(args, name) {
-  if (args.includes(name)) return args[args.indexOf(name) + 1];
-  return args.find((arg) => arg.startsWith(`${name}=`))?.slice(name.length + 1);
-}
 
 /**
  * These programs may connect only now and then, so their settings count as well as their connections.
  * @param {string} pid
+ * @param {import('./blacklist').Blacklist} [blacklist] of a drachtio
  * @returns {Address[]}
  */
-function configuredAddresses(pid) {
-  const env = environmentOf(pid);
-  const args = commandLineOf(pid);
-  const settings = [[env.JAMBONES_REDIS_HOST, env.JAMBONES_REDIS_PORT]];
-
-  if (commandNameOf(pid) === 'drachtio') {
-    const file = optionValue(args, '-f') ?? optionValue(args, '--file') ?? DRACHTIO_CONFIG;
-    const xml = readText(locate(pid, file)).replace(/<!--.*?-->/gs, '');
-    const setting = (/** @type {string} */ name) =>
-      optionValue(args, `--blacklist-redis-${name}`) ??
-      env[`DRACHTIO_BLACKLIST_REDIS_${name.toUpperCase()}`] ??
-      new RegExp(`<redis-${name}>\\s*([^<\\s]+)`).exec(xml)?.[1];
-    // drachtio can find the master for its blacklist through Sentinels, and then connects to it directly.
-    if (setting('sentinels') && !env.JAMBONES_REDIS_HOST) return [];
-    settings.push([setting('address'), setting('port')]);
-  }
+function configuredAddresses(pid, blacklist) {
+  const { JAMBONES_REDIS_HOST: host, JAMBONES_REDIS_PORT: port } = environmentOf(pid);
+  // drachtio can find the replicas for its blacklist through Sentinels, and then connects to them directly.
+  if (blacklist && !blacklist.address && !host) return [];
 
   const isCli = commandNameOf(pid).endsWith('-cli');
-  const configured = isCli
-    ? []
-    : settings.flatMap(([host, port]) => (host ? { host, port: Number(port || DEFAULT_PORT) } : []));
-  return [...configured, ...connectionsOfProcess(pid).map(({ remote }) => remote)];
+  return [
+    ...(host && !isCli ? [{ host, port: Number(port || DEFAULT_PORT) }] : []),
+    ...(blacklist?.address ? [blacklist.address] : []),
+    ...connectionsOfProcess(pid).map(({ remote }) => remote)
+  ];
 }
 
 /**
@@ -145,7 +121,8 @@ function isProxyExamined(facts) {
 /**
  * @param {Facts} facts
  * @param {any} options of the app
- * @returns {Promise<FixedAddressClient[]>} the clients of this deployment, and those that cannot be inspected
+ * @returns {Promise<FixedAddressClient[]>} the clients of this deployment, those that cannot be inspected,
+ *   and each drachtio that cannot read its blacklist
  */
 async function findFixedAddressClients(facts, options) {
   const pids = localProcesses();
@@ -168,14 +145,23 @@ async function findFixedAddressClients(facts, options) {
   const clients = [];
 
   for (const pid of candidates) {
-    const client = { program: commandNameOf(pid), pid: Number(pid) };
-    const keys = (await Promise.all(configuredAddresses(pid).map(resolved))).flat();
+    const program = commandNameOf(pid);
+    const blacklist = program === 'drachtio' && isInspectable(pid) ? blacklistOf(pid) : undefined;
+    const { runId, problem: blacklistProblem } = blacklist ? await tryBlacklist(blacklist) : {};
+    const client = { program, pid: Number(pid), blacklistProblem };
+
+    const keys = (await Promise.all(configuredAddresses(pid, blacklist).map(resolved))).flat();
     const used = keys.flatMap((key) => routes.get(key) ?? []);
+    // The blacklist may name a node by another address than the Sentinels do, such as 127.0.0.1.
+    const node = runId && facts.nodes.find((one) => one.runId === runId);
+    if (node && blacklist?.address && !(await resolved(blacklist.address)).some((key) => routes.has(key)))
+      used.push({ route: 'direct', address: node.address });
     const route = used.find((one) => one.route === 'direct') ?? used[0];
 
     if (route?.route === 'proxy')
       clients.push({ ...client, ...route, problem: await proxyProblem(fromText(String(route.address))) });
     else if (route) clients.push({ ...client, ...route });
+    else if (blacklistProblem) clients.push({ ...client, route: 'other' });
     // A process that has just exited cannot be inspected either. It has no command line, and is left out.
     else if (!isInspectable(pid) && !client.program.endsWith('-cli') && commandLineOf(pid).length > 0)
       clients.push({

@@ -262,12 +262,14 @@ export interface OutdatedPm2App {
 export interface FixedAddressClient {
   program: string;
   pid: number;
-  /** `unknown` if the process belongs to another user. */
-  route: 'direct' | 'proxy' | 'unknown';
+  /** `unknown` if the process belongs to another user, and `other` if it does not use this deployment. */
+  route: 'direct' | 'proxy' | 'unknown' | 'other';
   /** The address of the data node or of the proxy. */
   address?: string;
   /** Why the proxy cannot be used. */
   problem?: string;
+  /** Why drachtio cannot read its blacklist. */
+  blacklistProblem?: string;
 }
 
 export interface Facts {
