@@ -69,6 +69,22 @@ describe('redis-native failover', () => {
 
   it('refuses without a terminal and without --yes', () => isRefused(/no terminal to ask on: add --yes/, []));
 
+  it('warns of the apps that can crash before it asks, as doctor --failover does', async () => {
+    for (const args of [
+      ['failover'],
+      ['failover', '--json'],
+      ['doctor', '--failover'],
+      ['doctor', '--failover', '--json']
+    ]) {
+      const { stdout, stderr } = await runCommand(args, { env: deployment.env });
+      assert.match(
+        inOneLine(stdout + stderr),
+        /Swap sbc-inbound and sbc-outbound first.* crash.*no terminal to ask on/
+      );
+      if (args.includes('--json')) assert.equal(stdout, '');
+    }
+  });
+
   it('refuses while a replica lags', async () => {
     const [replica] = deployment.replicas;
     // The pause also holds the replication stream.

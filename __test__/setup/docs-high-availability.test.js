@@ -27,8 +27,9 @@ const step = (heading) => blocksOf('high-availability.md', heading);
 const [DOCTOR] = step('Check');
 
 async function play(site, heading, block = 0) {
-  await site.sh(step(heading)[block]);
+  const output = await site.sh(step(heading)[block]);
   await sleep(HOLD_MS);
+  return output;
 }
 
 /** Restarts an app with other variables. */
@@ -89,7 +90,10 @@ async function migrate(site, flag = '') {
   );
   assert.match(ready, /would not survive.* FAILURE migration in progress/);
   assert.doesNotMatch(ready, /JAMBONES_REDIS_PASSWORD|FAILURE.*FAILURE/);
-  await play(site, '5.');
+  assert.match(
+    await play(site, '5.'),
+    /Swap sbc-inbound and sbc-outbound first.* Next: redis-native failover/
+  );
   // A client with the old variables keeps its connection after NOAUTH, and must not block the next steps.
   const rejected = site.spawn('(echo ping; cat) | redis-cli -h 10.0.0.11');
   await rejected.ready();

@@ -4,7 +4,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../../lib/client/redis');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { execute, prepare, deferSignals } = require('../failover/run');
-const { describePlan, describeRefusal, createStepLog } = require('../failover/messages');
+const { describePlan, describeRefusal, createStepLog, questionFor } = require('../failover/messages');
 const { confirmed } = require('../terminal/ask');
 const { coloursFor } = require('../terminal/colours');
 const { say, sayJson, write } = require('../terminal/say');
@@ -91,7 +91,7 @@ async function run({ facts, options, findings: before }, { yes, json }) {
 
   try {
     if (!json) for (const line of [describePlan(prepared), ...prepared.denied]) say(line);
-    if (!(await confirmed('Continue?', { yes }))) return 1;
+    if (!(await confirmed(questionFor('Continue?', { json }), { yes }))) return 1;
 
     const signal = deferSignals();
     const change = () => execute(prepared, { ...createStepLog(json ? undefined : say), signal });

@@ -10,7 +10,7 @@ const { startProgress } = require('../terminal/progress');
 const { say, sayJson } = require('../terminal/say');
 const { restorePriorities } = require('./replica-priority');
 const { execute, prepare, deferSignals } = require('./run');
-const { describePlan, describeRefusal, createStepLog } = require('./messages');
+const { describePlan, describeRefusal, createStepLog, questionFor } = require('./messages');
 
 const USAGE = `usage: redis-native failover [options]
 
@@ -104,7 +104,7 @@ async function run(typed, positionals) {
     }
 
     if (!flags.json) say(text);
-    return (await confirmed('Go on?', flags)) ? await change(prepared, flags) : 2;
+    return (await confirmed(questionFor('Go on?', flags), flags)) ? await change(prepared, flags) : 2;
   } finally {
     prepared.topology.close();
   }

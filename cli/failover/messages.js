@@ -1,5 +1,6 @@
 'use strict';
 
+const { SWAP_FIRST } = require('../checks/swap-first');
 const { DOCS } = require('../shared/docs');
 
 const INTERRUPTED = 'Interrupted before the failover started.';
@@ -29,8 +30,14 @@ function describePlan({ plan, mode }, to) {
   if (distantRttMs > 0 && mode === 'held') {
     sentences.push(`With round trips of ${Math.round(distantRttMs)} ms, the pause is some seconds longer.`);
   }
-  return sentences.join(' ');
+  return [...sentences, SWAP_FIRST].join(' ');
 }
+
+/**
+ * @param {string} question
+ * @param {{json?: boolean}} flags with `--json`, the warning has not been printed with the plan
+ */
+const questionFor = (question, { json }) => (json ? `${SWAP_FIRST} ${question}` : question);
 
 /**
  * @param {string[]} problems
@@ -69,4 +76,11 @@ function createStepLog(show = () => {}) {
   return { steps, log };
 }
 
-module.exports = { INTERRUPTED, UNPAUSED_FAILOVER_COST, createStepLog, describePlan, describeRefusal };
+module.exports = {
+  INTERRUPTED,
+  UNPAUSED_FAILOVER_COST,
+  createStepLog,
+  describePlan,
+  describeRefusal,
+  questionFor
+};

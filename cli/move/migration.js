@@ -16,6 +16,7 @@ const {
   isPlainApp,
   whoIs
 } = require('../facts/migration-progress');
+const { SWAP_FIRST } = require('../checks/swap-first');
 const { until } = require('../shared/until');
 const { say } = require('../terminal/say');
 const {
@@ -142,7 +143,10 @@ async function lock(deployment) {
   await setPriority(nodes, 100);
   await deployment.updateFolder();
   for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, { allowsFailover: true });
-  return `${old.address} rejects the old credentials, and failovers are enabled. Next: redis-native failover`;
+  return (
+    `${old.address} rejects the old credentials, and failovers are enabled. ` +
+    `${SWAP_FIRST} Next: redis-native failover`
+  );
 }
 
 /** @type {Step} */
