@@ -9,6 +9,7 @@ const DOCTOR_AS_OPERATOR = '(set -a; . ./app.env; . ./operator.env; redis-native
 const COMMAND = new RegExp(
   [
     /SENTINEL (?:SET|RESET|REMOVE|MONITOR) (?!now:).*?(?= on (?:each|all) |[,.](?: |$))/,
+    /SENTINEL FAILOVER \S+(?= on Sentinel )|\.\/servers\.sh install/,
     /CONFIG (?:REWRITE|SET [a-z-]+ (?:\d+|yes|no)\b)/,
     /REPLICAOF (?:NO ONE|\S+ \d+)/,
     /\(set -a; [^)]*\)/

@@ -12,6 +12,7 @@ const { withMigration } = require('./migration');
 const { checkMonitoredReplica } = require('./monitored-replica');
 const { checkNodes } = require('./nodes');
 const { checkQuickRestart } = require('./quick-restart');
+const { withStartOrder } = require('./start-order');
 const { playFailover } = require('./failover');
 const { checkSentinels } = require('./sentinels');
 const { checkFailoverReadiness } = require('./failover-readiness');
@@ -53,7 +54,7 @@ function runChecks(facts, planned) {
     ...checkRoundTrips(facts),
     ...checkClocks(facts)
   );
-  return withBlindSpots(facts, withMigration(facts, findings));
+  return withBlindSpots(facts, withMigration(facts, withStartOrder(facts, findings)));
 }
 
 /**

@@ -147,6 +147,7 @@ module.exports = {
   MAX_LAG_SECONDS,
   UNREACHABLE_CODE,
   areAllUnreachable,
+  candidateFor,
   hasCandidate,
   isAvailable,
   isCluster,

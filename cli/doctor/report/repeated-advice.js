@@ -3,6 +3,7 @@
 // Each finding has complete advice, as programs that read the JSON need. The text report prints it only once.
 
 const { ADVICE_BY_CODE, resetAdvice } = require('../../checks/connection-errors');
+const { startOrderAdvice } = require('../../checks/start-order');
 
 /** @typedef {import('../../checks/types').Finding} Finding */
 
@@ -30,8 +31,10 @@ function sayOnce(findings, passage, replacement) {
  * @param {import('../../facts/types').Facts} facts
  * @returns {Finding[]}
  */
-function withoutRepeatedAdvice(findings, { sentinels }) {
-  let shortened = sayOnce(findings, ` ${resetAdvice(sentinels)}`, '');
+function withoutRepeatedAdvice(findings, facts) {
+  let shortened = sayOnce(findings, ` ${resetAdvice(facts.sentinels)}`, '');
+  const startOrder = startOrderAdvice(facts);
+  if (startOrder) shortened = sayOnce(shortened, startOrder, 'First restore a master, as described above.');
   for (const advice of Object.values(ADVICE_BY_CODE))
     shortened = sayOnce(shortened, advice, 'See the advice for the same error above.');
   return shortened;
