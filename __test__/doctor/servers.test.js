@@ -122,6 +122,24 @@ describe('doctor with a standalone Redis', () => {
     assertFinding(report, 'commands-denied', 'failure', /: ZPOPMIN Extend/);
   });
 
+  it('names what the counters lack, as advice that does not change the exit code', async (t) => {
+    const rules = { keys: '~jambonz:* +@all', both: '~jambonz:* +@all -@scripting', all: '~* +@all' };
+    const users = Object.entries(rules).map(([name, rule]) => `${name} on >secret ${rule}`);
+    const own = await startRedis({ users });
+    t.after(() => own.stop());
+    const findingOf = async (name) => {
+      const login = { JAMBONES_REDIS_USERNAME: name, JAMBONES_REDIS_PASSWORD: 'secret' };
+      const { findings } = await examine({ ...environment(own), ...login });
+      return findings.find(({ id }) => id === 'counters-denied');
+    };
+
+    const { advice, advisory } = await findingOf('keys');
+    assert.match(advice, /^Add ~redis-native:results:\* to/);
+    assert.equal(advisory, true);
+    assert.match((await findingOf('both')).advice, /^Add \+eval ~redis-native:results:\* to/);
+    assert.equal(await findingOf('all'), undefined);
+  });
+
   it('recognises the error of Valkey 9.1 for a denied database', async (t) => {
     const denying = await mockServerFor(t, {
       onCommand: () => '-NOPERM No permissions to access database\r\n'

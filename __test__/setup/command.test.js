@@ -67,6 +67,7 @@ describe('redis-native setup', () => {
   it('rejects bad arguments, and writes nothing', async () => {
     for (const [args, reason, env] of [
       [['a', 'b'], /Name three servers/],
+      [['a', 'b', 'c', 'd'], /larger odd number, not 4/],
       [['a', 'b', 'A'], /a:6379 would be used twice/],
       [['a', 'b', '..'], /"\.\." is not a server address/],
       [['a', 'b', '10.0.0.256'], /is not a server address/],

@@ -61,7 +61,7 @@ function checkSentinelAccess({ address, denied, subscribed }) {
  * @param {import('../facts/types').NodeFacts} node whose commands were tried
  * @returns {Finding[]}
  */
-function checkCommands({ address, user, denied, databaseDenied, keysDenied, failed, write }) {
+function checkCommands({ address, user, denied, databaseDenied, keysDenied, countersLack, failed, write }) {
   const findings = [];
   if (databaseDenied) {
     findings.push(
@@ -89,6 +89,17 @@ function checkCommands({ address, user, denied, databaseDenied, keysDenied, fail
         'keys-denied',
         `${address} restricts ${userText(user)} to certain keys, which do not include jambonz:doctor:*`,
         'Allow ~* (all keys). The apps use many key prefixes, and doctor cannot test them all.'
+      )
+    );
+  }
+
+  if (countersLack?.length) {
+    findings.push(
+      advisory(
+        'counters-denied',
+        `${address} denies ${userText(user)} the script or the key of the call counters, ` +
+          'so a lost connection can make a call count twice',
+        `Add ${countersLack.join(' ')} to the user's ACL rule, and restart the apps.`
       )
     );
   }

@@ -95,6 +95,7 @@ const FINDINGS = {
   'commands-allowed': { topic: 'access' },
   'commands-denied': { topic: 'access' },
   'commands-failed': { topic: 'access' },
+  'counters-denied': { topic: 'access', harm: 'data', kind: 'design' },
   'database-denied': { topic: 'access' },
   'keys-denied': { topic: 'access' },
   'no-password': { topic: 'access', harm: 'access', kind: 'design' },

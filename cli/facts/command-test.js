@@ -1,6 +1,7 @@
 'use strict';
 
 const { randomUUID } = require('node:crypto');
+const { RECORDS_PREFIX, RECORD_COMMANDS } = require('../../lib/helpers/run-once');
 
 /** The test keys are deleted immediately. They expire if doctor is killed first. */
 const EXPIRY_SECONDS = 10;
@@ -59,6 +60,15 @@ function everyCommand(key) {
  * @returns {string[][]} one call of each command that the client needs because of these options
  */
 const commandsFor = ({ waitReplicas }) => (waitReplicas ? [['wait', '0', '1']] : []);
+
+/**
+ * These commands test the key in which the helpers record their results, and write nothing. EVAL needs the right to
+ * read and write it, and HMGET names the key even if EVAL is denied.
+ */
+const RECORDS_TEST = [
+  ['eval', 'return 0', '1', `${RECORDS_PREFIX}doctor`],
+  ['hmget', `${RECORDS_PREFIX}doctor`, 'f']
+];
 
 /**
  * NOPERM errors about a key or a database rather than a command. Redis and Valkey send `... permissions to access
@@ -139,15 +149,17 @@ const namesIn = (outcomes) => [...new Set(outcomes.map(({ name }) => name.toUppe
 async function tryCommands(client, options) {
   const prefix = `jambonz:doctor:${randomUUID()}`;
   const commands = [...everyCommand(prefix), ...commandsFor(options)];
-  const outcomes = await Promise.all(
-    commands.map(([name, ...args]) => outcomeOf(name, client.call(name, ...args)))
+  const run = (/** @type {string[]} */ [name, ...args]) => outcomeOf(name, client.call(name, ...args));
+  const [outcomes, onRecords] = await Promise.all(
+    [commands, RECORDS_TEST].map((list) => Promise.all(list.map(run)))
   );
 
   // If a command is denied on its own, it would also abort the transaction and hide whether MULTI is allowed.
   const transaction = outcomes.some(({ error }) => isDenied(error))
     ? client.multi().exec()
     : tryTransaction(client, prefix);
-  return factsOf([...outcomes, await outcomeOf('multi, exec', transaction)]);
+  const facts = factsOf([...outcomes, await outcomeOf('multi, exec', transaction)]);
+  return { ...facts, countersLack: rulesThatCountersLack(facts.denied, onRecords) };
 }
 
 /**
@@ -186,7 +198,19 @@ async function tryCommandsOf(client, user, options) {
     return reply === 'OK' ? { name } : { name, error: { message: `NOPERM ${reply}` } };
   };
   const { denied, keysDenied, databaseDenied } = factsOf(await Promise.all(commands.map(ask)));
-  return { user, denied, keysDenied, databaseDenied };
+  const countersLack = rulesThatCountersLack(denied, await Promise.all(RECORDS_TEST.map(ask)));
+  return { user, denied, keysDenied, databaseDenied, countersLack };
+}
+
+/**
+ * @param {string[]} denied the denied commands
+ * @param {Outcome[]} onRecords the outcomes of RECORDS_TEST
+ * @returns {string[]} the ACL rules without which a retry can count twice
+ */
+function rulesThatCountersLack(denied, onRecords) {
+  const commands = RECORD_COMMANDS.filter((name) => denied.includes(name.toUpperCase()));
+  const isKeyDenied = onRecords.some(({ error }) => KEY_DENIED.test(error?.message));
+  return [...commands.map((name) => `+${name}`), ...(isKeyDenied ? [`~${RECORDS_PREFIX}*`] : [])];
 }
 
 /** @param {Outcome[]} outcomes */

@@ -176,6 +176,8 @@ export interface NodeFacts {
   deniedAtParting?: string[];
   /** The ACL restricts the user to certain keys. */
   keysDenied?: boolean;
+  /** The ACL rules that the user lacks for the script with which the helpers' counters count exactly once. */
+  countersLack?: string[];
   /** The ACL denies the database (Valkey 9.1 and newer). */
   databaseDenied?: boolean;
   /** Commands that the apps need and that fail for another reason than the ACL, with the first error message. */

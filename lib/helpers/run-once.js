@@ -21,6 +21,8 @@ const { IDEMPOTENT, withScriptFlags } = require('../commands/delivery');
  */
 
 const RECORDS_PREFIX = 'redis-native:results:';
+/** The commands that the records need, besides those of the write. Doctor checks them. */
+const RECORD_COMMANDS = ['eval', 'expire', 'hdel', 'hmget', 'hset'];
 /** The records expire this long after the last call. A later retry counts as a new call. */
 const RECORDS_TTL_SECONDS = 3600;
 /** After a burst, each call deletes one free slot until this many are left. */
@@ -180,4 +182,4 @@ function runOnce(client, logger, write) {
   return records.run(write);
 }
 
-module.exports = { RECORDS_PREFIX, recordingScript, runOnce };
+module.exports = { RECORDS_PREFIX, RECORD_COMMANDS, recordingScript, runOnce };
