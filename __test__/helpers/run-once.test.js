@@ -57,6 +57,15 @@ describe('after lost replies', () => {
     assert.equal(await h.incrKey('set'), 7);
   });
 
+  it('a call counts once if an earlier write to its key has got its reply', async (t) => {
+    const { addKey, incrKey, proxy, server } = await setUp(t);
+    for (const answered of [1, 0]) {
+      proxy.cutAfterRequests(answered);
+      const calls = [addKey(Buffer.from('n'), 5), incrKey('n'), incrKey('n', 60)];
+      assert.deepEqual([await Promise.all(calls), await server.cli('GET', 'n')], [['OK', 6, 7], '7']);
+    }
+  });
+
   it('a call counts again if FLUSHALL has erased its first attempt', async (t) => {
     const { incrKey, proxy, server } = await setUp(t);
     await incrKey('n');
@@ -74,22 +83,21 @@ describe('after lost replies', () => {
   });
 });
 
-it('a copy that a proxy delivers after many later calls does not count', async (t) => {
-  const { client, incrKey, proxy, server } = await setUp(t);
+it('copies that a proxy delivers after many later calls do not count', async (t) => {
+  const { incrKey, proxy, server } = await setUp(t);
   const [old] = proxy.open;
   const late = [];
   old.toServer.push = (chunk) => chunk && late.push(chunk);
-  const first = incrKey('n');
-  await pollUntil(() => late.length > 0);
+  const first = times(300, () => incrKey('n'));
+  await pollUntil(() => old.unanswered.length >= 300);
   old.client.resetAndDestroy();
-  assert.equal(await first, 1);
-  await times(500, () => incrKey('n'));
-  await times(500, () => incrKey('n'));
+  assert.deepEqual(await first, upTo(300));
+  for (let call = 0; call < 300; call++) await incrKey('n');
 
   old.upstream.write(Buffer.concat(late));
-  await once(old.upstream, 'data');
+  await pollUntil(() => old.unanswered.length === 0);
   old.upstream.destroy();
-  assert.deepEqual([await client.get('n'), await server.cli('GET', 'n')], ['1001', '1001']);
+  assert.equal(await server.cli('GET', 'n'), '600');
 });
 
 it('a call that reconnectOnError sends again after later ones is not skipped', async (t) => {
@@ -125,7 +133,7 @@ it('the records are one key that expires, and that shrinks after a burst', async
   for (let call = 0; call < 300; call++) await incrKey('n');
   assert.deepEqual(await recordKeys(), [key]);
   assert.ok((await server.cli('TTL', key)) > 3000);
-  assert.equal(await server.cli('HLEN', key), 100);
+  assert.ok((await server.cli('HLEN', key)) <= 101);
 });
 
 it('a counter above 2^53 has the same result as with INCR', async (t) => {
@@ -156,8 +164,9 @@ it('with waitReplicas, a call that no replica confirms logs that, and returns th
 
 describe('a server that refuses the script or its key gets plain commands, in call order', () => {
   const withRules = (rules) => ({
-    options: { username: 'app', password: 'secret' },
-    server: { users: [`app on >secret ${rules}`] }
+    // Newer servers name the user in their errors, and this name also occurs in the errors of proxies.
+    options: { username: 'sbc-upstream', password: 'secret' },
+    server: { users: [`sbc-upstream on >secret ${rules}`] }
   });
   const SERVERS = {
     'the ACL denies scripts': withRules('~* +@all -@scripting'),

@@ -13,30 +13,47 @@ const { recordingScript, runOnce } = require('./run-once');
 /** @typedef {number | string} Seconds a duration, which is a string if it comes from the environment */
 
 /**
- * Builds the script of a counter. A Lua number is exact only up to 2^53, so a larger counter is read as a string.
- * @param {string} lua sets `result` to the reply of a command, which may be an error
+ * @typedef {object} CounterScripts
+ * @property {string} usual
+ * @property {string} afterOverwrite for a call behind a pending write that replaces the counter. A retry of that write
+ *   erases the count. So this script counts again if the counter is back at its value from before the first attempt
  */
-const counterScript = (lua) =>
-  recordingScript(
-    `
-if not result then
+
+/**
+ * A Lua number is exact only up to 2^53, so a larger counter is read as a string.
+ * @param {string} lua sets `result` to the reply of a command, which may be an error
+ * @returns {CounterScripts}
+ */
+function counterScripts(lua) {
+  const count = `
   ${lua}
   if type(result) == 'table' then return result end
-  if math.abs(result) >= 2^53 then result = redis.call('GET', KEYS[1]) end
-end`,
-    REPLAYABLE
-  );
+  if math.abs(result) >= 2^53 then result = redis.call('GET', KEYS[1]) end`;
 
-const INCREMENT = counterScript("result = redis.pcall('INCR', KEYS[1])");
-const DECREMENT = counterScript("result = redis.pcall('DECR', KEYS[1])");
+  const usual = `
+if not result then${count}
+end`;
+  const afterOverwrite = `
+local before = redis.pcall('GET', KEYS[1])
+if not result or result[2] == before then${count}
+  result = {result, type(before) ~= 'table' and before}
+end`;
+  return {
+    usual: recordingScript(usual, REPLAYABLE),
+    afterOverwrite: recordingScript(afterOverwrite, REPLAYABLE)
+  };
+}
+
+const INCREMENT = counterScripts("result = redis.pcall('INCR', KEYS[1])");
+const DECREMENT = counterScripts("result = redis.pcall('DECR', KEYS[1])");
 
 // As in a transaction, the expiry is also set if the key has another type or value, but not if memory is full.
-const INCREMENT_AND_EXPIRE = counterScript(`result = redis.pcall('INCR', KEYS[1])
+const INCREMENT_AND_EXPIRE = counterScripts(`result = redis.pcall('INCR', KEYS[1])
   if type(result) == 'number' or not result.err:find('OOM') then redis.pcall('EXPIRE', KEYS[1], ARGV[1]) end`);
 
 // A script makes EXISTS and DECR atomic. Otherwise the counter could expire between them and restart at -1.
 const IF_EXISTS = "redis.call('EXISTS', KEYS[1]) == 0 and 0 or redis.pcall('DECR', KEYS[1])";
-const DECREMENT_IF_EXISTS = counterScript(`result = ${IF_EXISTS}`);
+const DECREMENT_IF_EXISTS = counterScripts(`result = ${IF_EXISTS}`);
 const PLAIN_DECREMENT_IF_EXISTS = withScriptFlags(`return ${IF_EXISTS}`, REPLAYABLE);
 
 /** The script could not report an invalid expiry together with the counter, so it gets only valid ones. */
@@ -44,13 +61,12 @@ const VALID_EXPIRY = /^[1-9]\d{0,11}$/;
 
 /**
  * The last pending `addKey` or `deleteKey` of each key.
- * @type {WeakMap<Client, Map<unknown, Promise<unknown>>>}
+ * @type {WeakMap<Client, Map<string, Promise<unknown>>>}
  */
 const overwritesByClient = new WeakMap();
 
 /**
- * Makes the counts of a key plain while a write that replaces its value is pending. A retry of that write erases the
- * counts behind it, so their retries must count again.
+ * Tells the counters of a write that replaces the value of a key.
  * @template T
  * @param {Client} client
  * @param {Key} key
@@ -58,10 +74,11 @@ const overwritesByClient = new WeakMap();
  * @returns {Promise<T>}
  */
 function overwriting(client, key, reply) {
+  const name = String(key);
   const overwrites = overwritesByClient.get(client) ?? new Map();
-  overwritesByClient.set(client, overwrites.set(key, reply));
+  overwritesByClient.set(client, overwrites.set(name, reply));
 
-  const forget = () => overwrites.get(key) === reply && overwrites.delete(key);
+  const forget = () => overwrites.get(name) === reply && overwrites.delete(name);
   reply.then(forget, forget);
   return reply;
 }
@@ -69,15 +86,16 @@ function overwriting(client, key, reply) {
 /**
  * @param {Client} client
  * @param {Logger} logger
- * @param {import('./run-once').Write} write
+ * @param {Omit<import('./run-once').Write, 'script'> & {scripts: CounterScripts | undefined}} write
  */
-function count(client, logger, write) {
-  const isOverwritten = overwritesByClient.get(client)?.has(write.key);
-  return runOnce(client, logger, isOverwritten ? { ...write, script: undefined } : write);
+function count(client, logger, { scripts, key, args, plain }) {
+  const isOverwritten = overwritesByClient.get(client)?.has(String(key));
+  const script = isOverwritten ? scripts?.afterOverwrite : scripts?.usual;
+  return runOnce(client, logger, { script, key, args, plain });
 }
 
 /**
- * @param {any} reply the counter, or the replies of an unconfirmed transaction that begin with it
+ * @param {any} reply the counter, or an array that begins with it
  * @param {Client} client
  * @returns {number | bigint | undefined}
  */
@@ -105,11 +123,11 @@ async function incrementInTransaction(client, logger, key, expires) {
 const incrKey = returnIfExecuted(
   (client, logger, /** @type {Key} */ key, /** @type {Seconds} */ expires = 0) => {
     if (!expires)
-      return count(client, logger, { script: INCREMENT, key, args: [], plain: () => client.incr(key) });
+      return count(client, logger, { scripts: INCREMENT, key, args: [], plain: () => client.incr(key) });
 
-    const script = VALID_EXPIRY.test(String(expires)) ? INCREMENT_AND_EXPIRE : undefined;
+    const scripts = VALID_EXPIRY.test(String(expires)) ? INCREMENT_AND_EXPIRE : undefined;
     const plain = () => incrementInTransaction(client, logger, key, expires);
-    return count(client, logger, { script, key, args: [String(expires)], plain });
+    return count(client, logger, { scripts, key, args: [String(expires)], plain });
   },
   toCounter,
   (key) => `incrKey: error incrementing ${key}`
@@ -117,7 +135,7 @@ const incrKey = returnIfExecuted(
 
 const decrKey = returnIfExecuted(
   (client, logger, /** @type {Key} */ key) =>
-    count(client, logger, { script: DECREMENT, key, args: [], plain: () => client.decr(key) }),
+    count(client, logger, { scripts: DECREMENT, key, args: [], plain: () => client.decr(key) }),
   toCounter,
   (key) => `decrKey: error decrementing ${key}`
 );
@@ -125,7 +143,7 @@ const decrKey = returnIfExecuted(
 const decrKeyIfExists = returnIfExecuted(
   (client, logger, /** @type {Key} */ key) => {
     const plain = () => client.eval(PLAIN_DECREMENT_IF_EXISTS, 1, key);
-    return count(client, logger, { script: DECREMENT_IF_EXISTS, key, args: [], plain });
+    return count(client, logger, { scripts: DECREMENT_IF_EXISTS, key, args: [], plain });
   },
   toCounter,
   (key) => `decrKeyIfExists: error decrementing ${key}`

@@ -6,6 +6,7 @@
 // write stores the number and the result in that slot, so they are replicated together with the write. A retry finds
 // its number there, and returns the result. A slot is reused only after its call has settled, so calls may reach the
 // server in any order, and a higher number in the slot identifies a late copy from an old connection.
+// After a burst, surplus slots are deleted. The field `floor` stands in for them: all lower numbers have settled.
 
 const { randomUUID } = require('node:crypto');
 const { IDEMPOTENT, withScriptFlags } = require('../commands/delivery');
@@ -28,19 +29,21 @@ const RECORDS_TTL_SECONDS = 3600;
 /** After a burst, each call deletes one free slot until this many are left. */
 const MAX_FREE_SLOTS = 100;
 
+/** An error of the ACL names a user or a key, which may contain any word. */
+const ACL_ERROR = /\bNOPERM\b|\bACL\b/;
+/** These errors concern the data, the state of the server, or the connection of a proxy to it. */
+const OTHER_ERRORS = [
+  /\bWRONGTYPE\b|not an integer|overflow|invalid expire/,
+  /\b(?:BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|MISCONF|NOAUTH|NOREPLICAS|OOM|READONLY|TRYAGAIN)\b/,
+  /\b(?:[Cc]onnection|upstream|timed out|timeout)\b/
+];
+
 /**
- * These errors concern the data, the state of the server, or the connection of a proxy to it. Any other error reply
- * may mean that the server does not allow the script: ACLs, proxies and managed services each have their own texts.
+ * Proxies and managed services each refuse a script with their own text, so every unknown error may be a refusal.
+ * @param {string} message of an error reply
  */
-const NOT_ABOUT_SCRIPT = new RegExp(
-  [
-    /\bWRONGTYPE\b|not an integer|overflow|invalid expire/,
-    /\b(?:BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|MISCONF|NOAUTH|NOREPLICAS|OOM|READONLY|TRYAGAIN)\b/,
-    /\b(?:[Cc]onnection|upstream|timed out|timeout)\b/
-  ]
-    .map(({ source }) => source)
-    .join('|')
-);
+const mayRefuseScript = (message) =>
+  ACL_ERROR.test(message) || !OTHER_ERRORS.some((pattern) => pattern.test(message));
 
 /**
  * Builds the script of a write. It replies with the result and, if the record could not be stored, with the reason.
@@ -51,14 +54,18 @@ const NOT_ABOUT_SCRIPT = new RegExp(
  */
 function recordingScript(body, flags = 0) {
   const lua = `
-local surplus, number, slot = table.remove(ARGV), tonumber(table.remove(ARGV)), table.remove(ARGV)
-local last, result = cmsgpack.unpack(redis.call('HMGET', KEYS[2], slot)[1] or '\\0')
+local slot, number, surplus, floor = string.match(table.remove(ARGV), '(%d+) (%d+) ?(%d*) ?(%d*)')
+local found = redis.call('HMGET', KEYS[2], slot, 'floor')
+local last, result = cmsgpack.unpack(found[1] or found[2] or '\\0')
+number = tonumber(number)
 if last > number then return {0} elseif last < number then result = nil end${body}
 local _, failure = pcall(function()
   local existed = redis.call('EXPIRE', KEYS[2], '${RECORDS_TTL_SECONDS}')
   redis.call('HSET', KEYS[2], slot, cmsgpack.pack(number, result))
   if existed == 0 then redis.call('EXPIRE', KEYS[2], '${RECORDS_TTL_SECONDS}') end
-  if surplus ~= '' then redis.call('HDEL', KEYS[2], surplus) end
+  if surplus == '' then return end
+  redis.call('HSET', KEYS[2], 'floor', cmsgpack.pack(tonumber(floor)))
+  redis.call('HDEL', KEYS[2], surplus)
 end)
 return {result, failure}`;
 
@@ -72,6 +79,8 @@ class Records {
   #logger;
   #key = RECORDS_PREFIX + randomUUID();
   #lastNumber = 0;
+  /** No call with a lower number is pending. */
+  #floor = 1;
   /** @type {number[]} */
   #freeSlots = [];
   #pendingScripts = 0;
@@ -112,20 +121,26 @@ class Records {
   async #runScript(script, { key, args, plain }) {
     const number = ++this.#lastNumber;
     const slot = this.#freeSlots.pop() ?? number;
-    const surplus = this.#freeSlots.length >= MAX_FREE_SLOTS ? this.#freeSlots.pop() : '';
+    const surplus = this.#freeSlots.length >= MAX_FREE_SLOTS ? this.#freeSlots.pop() : undefined;
+    const call = surplus === undefined ? `${slot} ${number}` : `${slot} ${number} ${surplus} ${this.#floor}`;
 
     this.#pendingScripts++;
     try {
-      return this.#resultOf(await this.#client.eval(script, 2, key, this.#key, args, slot, number, surplus));
+      return this.#resultOf(await this.#client.eval(script, 2, key, this.#key, args, call));
     } catch (/** @type {any} */ error) {
-      if (error?.name === 'ReplyError' && !NOT_ABOUT_SCRIPT.test(error.message))
+      if (error?.name === 'ReplyError' && mayRefuseScript(error.message))
         return this.#runPlainInstead(plain, error.message);
       if (error?.reply !== undefined) error.reply = this.#resultOf(error.reply);
       throw error;
     } finally {
       this.#freeSlots.push(slot);
-      if (--this.#pendingScripts === 0 && this.#isRefused) for (const send of this.#waiting.splice(0)) send();
+      if (--this.#pendingScripts === 0) this.#onIdle();
     }
+  }
+
+  #onIdle() {
+    this.#floor = this.#lastNumber + 1;
+    if (this.#isRefused) for (const send of this.#waiting.splice(0)) send();
   }
 
   /** @param {unknown} reply to the script, which is `QUEUED` after `multi({ pipeline: false })` */
@@ -133,7 +148,7 @@ class Records {
     if (!Array.isArray(reply)) return reply;
     const [result, failure] = reply;
     const reason = failure && String(failure.message ?? failure);
-    if (reason && !NOT_ABOUT_SCRIPT.test(reason)) this.#stopRecording(reason);
+    if (reason && mayRefuseScript(reason)) this.#stopRecording(reason);
     return result;
   }
 
