@@ -260,6 +260,20 @@ function inside() {
       assert.equal(await reply, 'PONG');
     });
 
+    it('whose addresses all refuse slowly fails with that error, and not at the timeout', async (t) => {
+      names.set('far.test', { a: [2, 3, 4, 5].map((host) => `127.0.0.${host}`) });
+      const port = await freePort();
+      // The first packet of each connection is dropped, so the refusal comes a second later.
+      const rule = `tcp dport ${port} tcp sport != @seen add @seen { tcp sport } drop`;
+      const chain = `chain c { type filter hook input priority 0; ${rule}; };`;
+      const input = `table inet far { set seen { type inet_service; flags dynamic; }; ${chain} }`;
+      execFileSync('nft', ['-f', '-'], { input });
+      t.after(() => execFileSync('nft', ['delete table inet far']));
+
+      const error = await complaint(open(t, 'far.test', { port, family: 4, connectTimeout: 8_000 }).client);
+      assert.equal(error.code, 'ECONNREFUSED');
+    });
+
     it('with an unreachable address is not tried again at one whose handshake has failed', async (t) => {
       names.set('full.test', { a: ['127.0.0.1', FILTERED] });
       let accepted = 0;
@@ -316,4 +330,4 @@ function inside() {
   });
 }
 
-inOwnNetwork({ name: 'names and networks that fail', file: __filename, setUp }, inside);
+inOwnNetwork({ name: 'names and networks that fail', file: __filename, needs: 'nft', setUp }, inside);

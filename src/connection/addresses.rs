@@ -35,37 +35,49 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
     let mut connecting = FuturesUnordered::new();
     let mut setting_up = FuturesUnordered::new();
     let mut outcome = Outcome::default();
+    // The server may be restarting, so these addresses are tried again while others are pending.
+    let mut refused = Vec::new();
+    let mut pending_first_attempts = 0;
     let mut next_start = Instant::now();
     let mut resolving = pin!(resolve_later(address, family));
 
     loop {
+        // Repeated attempts do not delay the result, or they could keep each other going.
+        let has_tried_all =
+            pending_first_attempts == 0 && untried.iter().all(|ip| refused.contains(ip));
+        if has_tried_all && setting_up.is_empty() && slower.is_none() {
+            return outcome.finish(address);
+        }
+
         let is_idle = connecting.is_empty() && setting_up.is_empty();
-        if is_idle || next_start <= Instant::now() {
-            match untried.pop_front() {
-                Some(ip) => {
-                    connecting.push(async move { (TcpStream::connect(ip).await, ip) });
-                    next_start = Instant::now() + CONNECT_HEAD_START;
-                }
-                None if is_idle && slower.is_none() => return outcome.finish(address),
-                None => {}
-            }
+        if (is_idle || next_start <= Instant::now())
+            && let Some(ip) = untried.pop_front()
+        {
+            let is_first = !refused.contains(&ip);
+            pending_first_attempts += usize::from(is_first);
+            connecting.push(async move { (connect(ip).await, ip, is_first) });
+            next_start = Instant::now() + CONNECT_HEAD_START;
         }
 
         let give_up_at = outcome.second_best.as_ref().map(|(_, at)| *at + BETTER_ADDRESS_WAIT);
         tokio::select! {
-            Some((connected, ip)) = connecting.next() => match connected {
-                Ok(stream) => {
-                    setting_up.push(set_up(stream, ip));
-                    next_start = Instant::now() + HANDSHAKE_HEAD_START;
+            Some((connected, ip, is_first)) = connecting.next() => {
+                pending_first_attempts -= usize::from(is_first);
+                next_start = Instant::now();
+                match connected {
+                    Ok(stream) => {
+                        setting_up.push(set_up(stream, ip));
+                        next_start += HANDSHAKE_HEAD_START;
+                    }
+                    Err(error) => {
+                        if error.is_refused() {
+                            known.retain(|other| *other != ip);
+                            refused.extend(is_first.then_some(ip));
+                        }
+                        outcome.note_connect_error(error);
+                    }
                 }
-                Err(error) => {
-                    let error = Error::io("connect", &error);
-                    // The server may be restarting, so a refused address counts as new again.
-                    known.retain(|other| *other != ip || !error.is_refused());
-                    outcome.note_connect_error(error);
-                    next_start = Instant::now();
-                }
-            },
+            }
             Some(result) = setting_up.next() => {
                 next_start = Instant::now();
                 match result {
@@ -93,6 +105,10 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
             Some(()) = OptionFuture::from(give_up_at.map(sleep_until)) => return outcome.finish(address),
         }
     }
+}
+
+async fn connect(ip: SocketAddr) -> Result<TcpStream, Error> {
+    TcpStream::connect(ip).await.map_err(|error| Error::io("connect", &error))
 }
 
 /// Adds the addresses that are not known yet, and returns them.
