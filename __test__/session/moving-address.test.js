@@ -118,6 +118,26 @@ describe('when the master behind one address hangs', { concurrency: true }, () =
     await pollUntil(() => warnings.includes('REDIS_MASTER_MOVED'));
   });
 
+  for (const blocked of ['main', 'auxiliary']) {
+    it(`a blocked ${blocked} connection follows the other one to the next master`, async (t) => {
+      const [master, successor] = await Promise.all([redisFor(t), redisFor(t)]);
+      const [proxy] = (await proxiesFor(t, [master])).proxies;
+      const { client } = clientFor(t, { host: proxy.host, port: proxy.port, socketTimeout: TIMEOUT_MS });
+      // A blocking command prefers an auxiliary connection that is idle.
+      if (blocked === 'auxiliary')
+        await Promise.all([client.blpop('jobs', 0), client.rpush('jobs', 'first')]);
+      const popped = client.blpop('jobs', 0).catch(() => client.blpop('jobs', 0));
+      await pollUntil(async () => /blocked_clients:1/.test(await client.info('clients')));
+
+      master.pause();
+      proxy.target = successor;
+      await client.get('k');
+      await client.rpush('jobs', 'job');
+      await pollUntil(async () => (await successor.cli('LLEN', 'jobs')) === 0);
+      assert.deepEqual(await popped, ['jobs', 'job']);
+    });
+  }
+
   it('a duplicate inherits socketTimeout, and waits for it although suspectAfter is shorter', async (t) => {
     const open = (at) =>
       create({ ...at, socketTimeout: 1000, lazyConnect: true }).duplicate({ suspectAfter: 50 });

@@ -42,6 +42,7 @@ const { deadlinesOf } = require('../../options/deadlines');
  * @property {() => boolean} isConnected whether the main connection works
  * @property {() => boolean} isClosing
  * @property {(code: import('../../..').WarningCode, message: string) => void} warn
+ * @property {(warning: import('../../types').NoticeOf<'warning'>, from: Connection) => void} onWarning
  * @property {(error: any) => void} onUnhandled
  * @property {() => void} onWatchesLost
  * @property {(request: import('../../types').NoticeOf<'login' | 'translate'>, from: Connection) => void} onNativeRequest
@@ -375,6 +376,7 @@ class AuxConnection extends Connection {
     else if (kind === 'warning' && notice.code === 'REDIS_READING_PAUSED')
       this.#owner.warn(notice.code, notice.message);
 
+    if (kind === 'warning') this.#owner.onWarning(notice, this);
     if (kind === 'error' || kind === 'disconnected') this.#listener.onDown();
     if (kind === 'ended') forgetAtExit(this);
   }

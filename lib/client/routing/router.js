@@ -19,7 +19,7 @@ const { AuxPool } = require('./aux-pool');
  * @property {(frame: any) => void} onPush receives its push messages
  * @property {() => void} onSinkChange
  */
-/** @typedef {RouterNeeds & Omit<import('./aux-connection').AuxOwner, 'main' | 'database'>} RouterOwner */
+/** @typedef {RouterNeeds & Omit<import('./aux-connection').AuxOwner, 'main' | 'database' | 'onWarning'>} RouterOwner */
 /**
  * The state from a blocking command on the main connection until other commands have returned to it.
  * @typedef {object} Redirect
@@ -350,7 +350,9 @@ class Router {
     const onNotice = (/** @type {Notice} */ notice) => {
       if (notice.kind === 'ended') forgetAtExit(connection);
       // `connect()` may have replaced the connection while it was closing.
-      if (connection === this.#main) this.#owner.onNotice(notice);
+      if (connection !== this.#main) return;
+      if (notice.kind === 'warning') this.#followMove(notice, connection);
+      this.#owner.onNotice(notice);
     };
 
     // The application may assign options later, so they are inherited instead of copied.
@@ -364,7 +366,23 @@ class Router {
 
   /** @returns {AuxPool} */
   #createPool() {
-    return new AuxPool({ ...this.#owner, main: () => this.#main, database: () => this.#database });
+    return new AuxPool({
+      ...this.#owner,
+      main: () => this.#main,
+      database: () => this.#database,
+      onWarning: (warning, from) => this.#followMove(warning, from)
+    });
+  }
+
+  /**
+   * If one connection has left a silent server after `socketTimeout`, the others reconnect too. They may be idle or
+   * blocked, and would otherwise go on with the old server's data.
+   * @param {{code: string, message: string}} warning
+   * @param {Connection} from
+   */
+  #followMove({ code, message }, from) {
+    if (code !== 'REDIS_MASTER_MOVED' || !message.includes('socketTimeout')) return;
+    for (const connection of this.all) if (connection !== from) connection.native.reconnect();
   }
 }
 
