@@ -339,9 +339,9 @@ declare namespace createHelpers {
     /**
      * Decides which commands the client sends again if the connection is lost (docs/reliability.md) before
      * their reply arrives. With `'idempotent'`, it retries the commands that are safe to run twice, such as
-     * `GET` and `SET`. With `'always'`, it also retries commands such as `INCR`, which may then run twice.
-     * `'never'` turns these retries off, although the client can still retry subscriptions and blocking
-     * commands. Default: `idempotent`.
+     * `GET` and `SET`, and every write of a helper function. With `'always'`, it also retries commands such
+     * as `INCR`, which may then run twice. `'never'` turns these retries off, although the client can still
+     * retry subscriptions and blocking commands. Default: `idempotent`.
      */
     retry?: Retry | undefined;
     /**

@@ -41,7 +41,7 @@ const OWN = {
     default: 'idempotent',
     variable: 'JAMBONES_REDIS_RETRY',
     description:
-      "Decides which commands the client [sends again if the connection is lost](reliability.md#retries-after-a-lost-connection) before their reply arrives. With `'idempotent'`, it retries the commands that are safe to run twice, such as `GET` and `SET`. With `'always'`, it also retries commands such as `INCR`, which may then run twice. `'never'` turns these retries off, although the client can still retry subscriptions and blocking commands."
+      "Decides which commands the client [sends again if the connection is lost](reliability.md#retries-after-a-lost-connection) before their reply arrives. With `'idempotent'`, it retries the commands that are safe to run twice, such as `GET` and `SET`, and every write of a helper function. With `'always'`, it also retries commands such as `INCR`, which may then run twice. `'never'` turns these retries off, although the client can still retry subscriptions and blocking commands."
   },
   followPromotion: {
     type: "'early' | 'announced'",
