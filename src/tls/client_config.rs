@@ -85,6 +85,7 @@ fn provider(
     versions: &[&SupportedProtocolVersion],
 ) -> Result<CryptoProvider, Error> {
     let allows = |list: &Option<Vec<u16>>, id: u16| list.as_ref().is_none_or(|it| it.contains(&id));
+    #[allow(deprecated, reason = "only because ring has no post-quantum key exchange")]
     let mut provider = ring::default_provider();
     provider.cipher_suites.retain(|it| {
         versions.contains(&it.version()) && allows(&options.cipher_suites, it.suite().into())
