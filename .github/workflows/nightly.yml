@@ -174,6 +174,15 @@ jobs:
       newest: true
       part: client
 
+  musl:
+    name: the client on musl, as in Alpine
+    permissions:
+      contents: read
+    uses: ./.github/workflows/test.yml
+    with:
+      node: 24
+      musl: true
+
   coverage:
     name: coverage of ${{ matrix.language }}
     permissions:

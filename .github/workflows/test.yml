@@ -20,6 +20,10 @@ on:
         description: Use the newest release of that major version, even if the runner has an older one
         type: boolean
         default: false
+      musl:
+        description: Run only `npm test -- --musl`. Do not combine it with a part.
+        type: boolean
+        default: false
 
 permissions: {}
 
@@ -49,6 +53,8 @@ jobs:
           git config --system --add safe.directory "$PWD"
           rustup component add clippy rustfmt
           .ci/prepare
+      - if: inputs.musl
+        run: rustup target add x86_64-unknown-linux-musl
       # After .ci/prepare, which installs zstd: a cache is found only with the compression that it was saved with.
       - if: inputs.part != ''
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
@@ -63,9 +69,12 @@ jobs:
           key: ${{ inputs.part }}-${{ hashFiles('.github/workflows/test.yml', 'Cargo.lock') }}-${{ hashFiles('src/**', 'Cargo.toml', 'package-lock.json', 'scripts/**') }}
           restore-keys: ${{ inputs.part }}-${{ hashFiles('.github/workflows/test.yml', 'Cargo.lock') }}-
       - env:
+          MUSL: ${{ inputs.musl }}
           NODE_MAJOR: ${{ inputs.node }}
           PART: ${{ inputs.part }}
           SERVER: ${{ inputs.server }}
         run: |
           found=$(node scripts/servers/redis-binary.js "$SERVER")
-          REDIS_SERVER_BIN="${found#* }" .ci/run --also "$NODE_MAJOR" ${PART:+--only "$PART"}
+          export REDIS_SERVER_BIN="${found#* }"
+          if [ "$MUSL" = true ]; then exec .ci/run --musl; fi
+          .ci/run --also "$NODE_MAJOR" ${PART:+--only "$PART"}

@@ -10,6 +10,7 @@ const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
+const { host } = require('../../lib/connection/native/host');
 const { pollUntilNo } = require('../../scripts/servers/poll');
 const { startRedis } = require('../../scripts/servers/redis-server');
 
@@ -67,7 +68,7 @@ function inHeap(pid, needle) {
 }
 
 it('the addon keeps one copy of the password while the client is open, and zeroes every other', {
-  skip: process.platform !== 'linux'
+  skip: host().libc !== 'glibc' && 'not applicable without glibc, whose malloc can be confined to [heap]'
 }, async (t) => {
   const password = canaryOf(SEED);
   const redis = await startRedis({ password });

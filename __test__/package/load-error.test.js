@@ -253,12 +253,14 @@ describe('LoadError names the cause when', () => {
     assertError(error, 'noexec', new RegExp(`its binary is on ${volume}, which is mounted with noexec$`));
   });
 
-  it('the process cannot start a thread', { skip: onLinux.skip || notRoot }, async () => {
+  it('the process cannot start a thread', { skip: onLinux.skip || notRoot }, async (t) => {
     const folder = projectWith(bytes);
     // That of these tests may be in a folder which only its user can enter.
     const program = path.join(folder, 'node');
     fs.copyFileSync(process.execPath, program, fs.constants.COPYFILE_FICLONE);
     execFileSync('chmod', ['-R', 'a+rX', folder]);
+    if (abi.endsWith('musl') && spawnSync(program, ['--version']).status !== 0)
+      return t.skip('not applicable to a Node.js that needs libraries from its own folder');
     // As many as Node.js has at this point, for a user without other processes.
     const count = `console.log(fs.readFileSync('/proc/self/status', 'utf8').match(/Threads:\\s*(\\d+)/)[1])`;
     const threads = execFileSync(process.execPath, ['-e', count], { encoding: 'utf8' }).trim();

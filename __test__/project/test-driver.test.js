@@ -101,6 +101,12 @@ describe('npm test', () => {
     assert.match(stderr, /some\.test\.js declares "slwo"/);
   });
 
+  it('refuses --musl together with another Node.js, which would not run on musl', () => {
+    const { status, stderr } = runDriver('', { flags: ['--musl', '--also', '24'] });
+    assert.notEqual(status, 0);
+    assert.match(stderr, /--musl cannot be combined with --only or --also/);
+  });
+
   const SKIPS = `
     it('runs', () => {});
     it('is skipped', (t) => t.skip('not applicable to Redis 6'));

@@ -5,6 +5,7 @@ const { ensureBuilt } = require('../build');
 const { readArguments, readPattern, refuse } = require('../common/flags');
 const { ensureDependencies } = require('../common/npm-packages');
 const { fail, say, since } = require('../common/output');
+const { buildForMusl } = require('../cross/musl');
 const { VERSIONS, latestOf } = require('../downloads/node-versions');
 const { download } = require('./downloads');
 const { dependsOnNodeVersion, downloadsOf, partOf, quickFiles, testFilesIn } = require('./files');
@@ -19,6 +20,7 @@ const USAGE = `usage: npm test [-- [options] [test file or folder ...]]
   --name PATTERN  run only the tests whose name matches this regular expression
   --only PART     run only one part: js, rust or lint; or half of js: client, or cli with the packages and pages
   --also VERSION  repeat the named files, or those that depend on the runtime, on Node.js ${VERSIONS.map(majorOf).join(', ')}
+  --musl          run the named files, or the part client, with Node.js and the release build for musl, as in Alpine
   --timeout N     stop a file if no test begins or ends for N seconds (default 120, or 600 for slow files)
 With a file, a folder, --quick or --name, only JavaScript tests run, and the addon is built with little optimization.
 With LONG_TESTS=1, the slow variants of tests run too.
@@ -30,16 +32,19 @@ const MAX_TIMEOUT = 86_400;
 
 function readFlags() {
   const text = { type: /** @type {const} */ ('string') };
+  const flag = { type: /** @type {const} */ ('boolean') };
   const { values, positionals } = readArguments(USAGE, {
-    options: { only: text, also: text, name: text, timeout: text, quick: { type: 'boolean' } },
+    options: { only: text, also: text, name: text, timeout: text, quick: flag, musl: flag },
     allowPositionals: true
   });
-  const { also, name: pattern, quick = false } = values;
+  const { also, name: pattern, quick = false, musl = false } = values;
   if (pattern !== undefined) readPattern(USAGE, '--name', pattern);
 
   const places = [...(quick ? quickFiles() : []), ...positionals];
   const isSubset = places.length > 0 || pattern !== undefined;
-  const only = values.only ?? (isSubset ? 'js' : undefined);
+  if (musl && (values.only !== undefined || also !== undefined))
+    return refuse(USAGE, '--musl cannot be combined with --only or --also');
+  const only = values.only ?? (isSubset ? 'js' : musl ? 'client' : undefined);
   if (only !== undefined && !['js', 'rust', 'lint', 'client', 'cli'].includes(only))
     return refuse(USAGE, `--only must be js, rust, lint, client or cli, not "${only}"`);
   if (isSubset && only !== 'js')
@@ -63,6 +68,7 @@ function readFlags() {
     pattern,
     timeout,
     isSubset,
+    musl,
     needsPackages: !quick || positionals.length > 0,
     other: also === majorOf(process.versions.node) ? undefined : other
   };
@@ -98,12 +104,12 @@ async function redisServer() {
 }
 
 /** @param {ReturnType<typeof readFlags>} flags @returns {Step[]} they count only if they fail */
-function preparations({ parts, downloads, isSubset, needsPackages }) {
-  /** @type {Array<[string, () => Promise<void>]>} */
+function preparations({ parts, downloads, isSubset, musl, needsPackages }) {
+  /** @type {Array<[string, () => Promise<unknown>]>} */
   const all = needsPackages ? [['npm packages', ensureDependencies]] : [];
   if (parts.includes('js'))
     all.push(
-      ['native addon', () => ensureBuilt({ quick: isSubset })],
+      ['native addon', musl ? buildForMusl : () => ensureBuilt({ quick: isSubset })],
       ['redis server', redisServer],
       ['downloads', () => download(downloads)]
     );
@@ -111,9 +117,9 @@ function preparations({ parts, downloads, isSubset, needsPackages }) {
 }
 
 /** @param {ReturnType<typeof readFlags>} flags @returns {Step[]} */
-function checks({ parts, files, pattern, timeout, isSubset, other }) {
+function checks({ parts, files, pattern, timeout, isSubset, musl, other }) {
   // Only times that were measured under the same load can be compared.
-  const js = [nodeStep(files, { pattern, timeout, records: !isSubset })];
+  const js = [nodeStep(files, { pattern, timeout, musl, records: !isSubset && !musl })];
   const repeated = isSubset ? files : files.filter(dependsOnNodeVersion);
   if (other && repeated.length > 0) js.push(nodeStep(repeated, { pattern, timeout, version: other }));
 

@@ -5,6 +5,7 @@ const { toolScript } = require('../common/npm-packages');
 const { say, since } = require('../common/output');
 const { ROOT } = require('../common/root');
 const { run } = require('../common/run');
+const { muslNode } = require('../cross/musl');
 const { nodeProgram } = require('../downloads/node-versions');
 const { condaLinter } = require('../servers/conda-forge');
 const { timeoutOf } = require('./files');
@@ -107,13 +108,13 @@ function lintSteps() {
 /**
  * Prints the output of each file when it has ended, and the details of all failures at the end.
  * @param {string[]} files
- * @param {{pattern?: string, version?: string, timeout?: number, records?: boolean}} how pattern: of test names;
- *   version: of another Node.js; timeout: seconds; records: whether the times are kept for the next run
+ * @param {{pattern?: string, version?: string, musl?: boolean, timeout?: number, records?: boolean}} how pattern: of
+ *   test names; version: of another Node.js; timeout: seconds; records: whether the times are kept for the next run
  * @returns {Step}
  */
-function nodeStep(files, { pattern, version, timeout, records }) {
+function nodeStep(files, { pattern, version, musl, timeout, records }) {
   async function execute() {
-    const program = version ? await nodeProgram(version) : process.execPath;
+    const program = await (musl ? muslNode() : version ? nodeProgram(version) : process.execPath);
     const isOnlyFile = files.length === 1;
     /** @type {Counts[]} */
     const results = [];
@@ -139,7 +140,8 @@ function nodeStep(files, { pattern, version, timeout, records }) {
     if (counts.passed + counts.failed + counts.skips.length === 0) throw new Error('no test has run');
     return counts;
   }
-  return { name: version ? `JavaScript tests, Node.js ${version}` : 'JavaScript tests', execute };
+  const runtime = musl ? ', musl' : version ? `, Node.js ${version}` : '';
+  return { name: `JavaScript tests${runtime}`, execute };
 }
 
 module.exports = { lintSteps, nodeStep, rustSteps };
