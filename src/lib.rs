@@ -8,6 +8,10 @@
 )]
 
 mod address;
+// `cargo test` runs without the binding, and this part of it does not need Node.js.
+#[cfg(all(test, not(feature = "binding")))]
+#[path = "binding/allocator.rs"]
+mod allocator;
 #[cfg(feature = "binding")]
 mod binding;
 mod client;

@@ -5,6 +5,7 @@ const EXPECTED = {
   text: 'Grüße ☎',
   hash: { from: '+491234', to: '+495678' },
   bytes: Buffer.byteLength('Grüße ☎'),
+  isPromptIntact: true,
   counters: 500,
   last: 500,
   error: 'WRONGTYPE'

@@ -12,16 +12,19 @@ async function useRedis(options) {
   const name = `smoke-test:${process.pid}:${Date.now()}`;
   await client.set(`${name}:text`, 'Grüße ☎');
   await client.hset(`${name}:hash`, { from: '+491234', to: '+495678' });
+  const prompt = 'prompt '.repeat(30_000);
+  await client.set(`${name}:prompt`, prompt);
   const counters = await Promise.all(Array.from({ length: 500 }, () => client.incr(`${name}:counter`)));
   const seen = {
     text: await client.get(`${name}:text`),
     hash: await client.hgetall(`${name}:hash`),
     bytes: (await client.getBuffer(`${name}:text`))?.length,
+    isPromptIntact: (await client.get(`${name}:prompt`)) === prompt,
     counters: counters.length,
     last: counters.at(-1),
     error: await client.incr(`${name}:hash`).catch((/** @type {any} */ error) => error.code)
   };
-  await client.del(`${name}:text`, `${name}:hash`, `${name}:counter`);
+  await client.del(`${name}:text`, `${name}:hash`, `${name}:prompt`, `${name}:counter`);
   await client.quit();
   return seen;
 }

@@ -10,6 +10,7 @@
     reason = "napi-derive takes every argument of an exported function by value"
 )]
 
+mod allocator;
 mod client;
 mod default_cas;
 mod event_loop;

@@ -29,6 +29,9 @@ pub(super) fn handle() -> std::io::Result<&'static Handle> {
         std::thread::Builder::new()
             .name("jambonz-redis".into())
             .spawn(move || runtime.block_on(std::future::pending::<()>()))?;
+        if super::allocator::IS_USED {
+            handle.spawn(super::allocator::release_periodically());
+        }
         Ok(handle)
     })
 }

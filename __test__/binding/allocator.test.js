@@ -1,0 +1,80 @@
+'use strict';
+
+// On musl, the addon reuses large blocks of memory. `npm test -- --musl` runs these tests.
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { describe, it } = require('node:test');
+const v8 = require('node:v8');
+const vm = require('node:vm');
+const { Worker } = require('node:worker_threads');
+const { host } = require('../../lib/connection/native/host');
+const { pollUntilNo } = require('../../scripts/servers/poll');
+const { clientFor, redisFor } = require('../support/fixtures');
+
+v8.setFlagsFromString('--expose-gc');
+const collectGarbage = vm.runInNewContext('gc');
+
+const PAGE_BYTES = 4096;
+const PROMPT = 'p'.repeat(200_000);
+
+async function clientWithPrompt(t) {
+  const { host, port } = await redisFor(t);
+  const { client } = clientFor(t, { host, port });
+  await client.set('prompt', PROMPT);
+  return { client, address: { host, port } };
+}
+
+/** @returns {Promise<number>} the page faults of this process for one command, in the best of several rounds */
+async function faultsOf(command) {
+  const COUNT = 400;
+  const rounds = [];
+  for (let round = 0; round < 4; round++) {
+    const before = process.resourceUsage().minorPageFault;
+    for (let i = 0; i < COUNT; i++) await command();
+    rounds.push((process.resourceUsage().minorPageFault - before) / COUNT);
+  }
+  return Math.min(...rounds);
+}
+
+describe('large values on musl', { skip: host().libc !== 'musl' && 'not applicable without musl' }, () => {
+  it('leave no memory behind in a process that sends nothing after a burst', async (t) => {
+    const { client } = await clientWithPrompt(t);
+    const before = process.memoryUsage.rss();
+    await Promise.all(Array.from({ length: 500 }, () => client.get('prompt')));
+
+    const growth = async () => {
+      collectGarbage();
+      const megabytes = (process.memoryUsage.rss() - before) / 1e6;
+      return megabytes > 20 ? `${megabytes} MB more than before` : undefined;
+    };
+    await pollUntilNo(growth, { timeout: 60_000, what: 'the memory was not released' });
+  });
+
+  it('do not need new pages for each request or reply', async (t) => {
+    const { client } = await clientWithPrompt(t);
+    for (const command of [() => client.get('prompt'), () => client.set('prompt', PROMPT)]) {
+      const faults = await faultsOf(command);
+      assert.ok(faults < PROMPT.length / PAGE_BYTES / 2, `${command}: ${faults} page faults`);
+    }
+  });
+
+  it('stay intact while worker threads that read other values are terminated', async (t) => {
+    const { client, address } = await clientWithPrompt(t);
+    await client.set('other', 'o'.repeat(PROMPT.length));
+    const script = `
+      const { parentPort, workerData } = require('node:worker_threads');
+      const client = new (require(${JSON.stringify(require.resolve('../..'))}).Redis)(workerData);
+      (async () => { for (;;) parentPort.postMessage((await client.get('other')).length); })();`;
+
+    const replies = [];
+    for (let round = 0; round < 5; round++) {
+      const worker = new Worker(script, { eval: true, workerData: address });
+      await once(worker, 'message');
+      const pending = Array.from({ length: 20 }, () => client.get('prompt'));
+      await worker.terminate();
+      replies.push(...(await Promise.all(pending)));
+    }
+    assert.ok(replies.every((reply) => reply === PROMPT));
+  });
+});

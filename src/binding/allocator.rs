@@ -1,0 +1,354 @@
+//! The addon's allocator on musl: `malloc`, with large blocks reused for a few seconds.
+//!
+//! musl returns a large block to the kernel as soon as it is freed, so each large request or reply
+//! would cause a page fault for every 4 kB. Only Rust's allocations come here; those of Node.js and
+//! of other addons are not affected.
+
+#![allow(unsafe_code, reason = "an allocator deals in raw memory")]
+
+use std::alloc::{GlobalAlloc, Layout, System};
+use std::ptr::null_mut;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+/// Whether the addon uses this allocator. The other C libraries reuse large blocks themselves.
+pub(super) const IS_USED: bool = cfg!(target_env = "musl");
+
+/// The range of the block sizes that are reused. musl itself reuses smaller blocks. Larger ones
+/// are mostly buffers that grow in a burst, and keeping each of their sizes would cost much memory.
+const MIN_BLOCK_BYTES: usize = 16 << 10;
+const MAX_BLOCK_BYTES: usize = 1 << 20;
+/// The alignment of `malloc`.
+const BLOCK_ALIGN: usize = 16;
+/// A block is at most a quarter larger than the allocation that uses it.
+const CLASSES_PER_DOUBLING: usize = 4;
+const CLASSES: usize =
+    (MAX_BLOCK_BYTES / MIN_BLOCK_BYTES).ilog2() as usize * CLASSES_PER_DOUBLING + 1;
+
+/// V8 frees large replies only after up to 64 MB of them, and then all at once.
+const MAX_KEPT_BYTES: usize = 64 << 20;
+/// A block that was not needed for a whole interval is freed.
+const RELEASE_INTERVAL: Duration = Duration::from_secs(2);
+
+#[cfg_attr(target_env = "musl", global_allocator)]
+static ALLOCATOR: Allocator = Allocator::new();
+
+/// Frees unused blocks for as long as the process runs. This needs a timer, because an idle process
+/// does not call the allocator.
+pub(super) async fn release_periodically() {
+    loop {
+        tokio::time::sleep(RELEASE_INTERVAL).await;
+        ALLOCATOR.release_unused();
+    }
+}
+
+/// One of the block sizes, counted from the smallest.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Class(usize);
+
+impl Class {
+    /// The smallest class that fits, or `None` if such an allocation is not reused.
+    fn of(layout: Layout) -> Option<Self> {
+        let size = layout.size();
+        if !(MIN_BLOCK_BYTES..=MAX_BLOCK_BYTES).contains(&size) || layout.align() > BLOCK_ALIGN {
+            return None;
+        }
+        let doublings = (size / MIN_BLOCK_BYTES).ilog2() as usize;
+        let base = MIN_BLOCK_BYTES << doublings;
+        let steps = (size - base).div_ceil(base / CLASSES_PER_DOUBLING);
+        Some(Self(doublings * CLASSES_PER_DOUBLING + steps))
+    }
+
+    fn bytes(self) -> usize {
+        let base = MIN_BLOCK_BYTES << (self.0 / CLASSES_PER_DOUBLING);
+        base + base / CLASSES_PER_DOUBLING * (self.0 % CLASSES_PER_DOUBLING)
+    }
+
+    fn layout(self) -> Layout {
+        // SAFETY: the alignment is a power of two, and the size is at most `MAX_BLOCK_BYTES`.
+        unsafe { Layout::from_size_align_unchecked(self.bytes(), BLOCK_ALIGN) }
+    }
+}
+
+/// The kept blocks of one class. Each block begins with the address of the next.
+#[derive(Clone, Copy)]
+struct Stack {
+    top: *mut u8,
+    count: usize,
+    /// The lowest `count` since the last release. So many blocks were not needed.
+    unused: usize,
+}
+
+// SAFETY: a stack owns its blocks, and any thread may use or free memory from `malloc`.
+unsafe impl Send for Stack {}
+
+/// All kept blocks. Its methods must not allocate, because they run under the allocator's lock.
+struct Kept {
+    stacks: [Stack; CLASSES],
+    bytes: usize,
+}
+
+impl Kept {
+    /// Takes over a block, unless that would exceed the limit.
+    ///
+    /// # Safety
+    /// `block` must come from [`System`] with the layout of `class`, and must not be in use.
+    unsafe fn push(&mut self, class: Class, block: *mut u8) -> bool {
+        if self.bytes + class.bytes() > MAX_KEPT_BYTES {
+            return false;
+        }
+        let stack = &mut self.stacks[class.0];
+        // SAFETY: the block is ours now, and is larger than an address.
+        unsafe { block.cast::<*mut u8>().write_unaligned(stack.top) };
+        stack.top = block;
+        stack.count += 1;
+        self.bytes += class.bytes();
+        true
+    }
+
+    fn pop(&mut self, class: Class) -> Option<*mut u8> {
+        let stack = &mut self.stacks[class.0];
+        stack.count = stack.count.checked_sub(1)?;
+        stack.unused = stack.unused.min(stack.count);
+        let block = stack.top;
+        // SAFETY: the stack was not empty, so `push` has written an address to this block.
+        stack.top = unsafe { block.cast::<*mut u8>().read_unaligned() };
+        self.bytes -= class.bytes();
+        Some(block)
+    }
+
+    /// Takes a block that was not needed. If none is left, the next interval begins for this class.
+    fn pop_unused(&mut self, class: Class) -> Option<*mut u8> {
+        let stack = &mut self.stacks[class.0];
+        if stack.unused == 0 {
+            stack.unused = stack.count;
+            return None;
+        }
+        stack.unused -= 1;
+        self.pop(class)
+    }
+}
+
+struct Allocator(Mutex<Kept>);
+
+impl Allocator {
+    const fn new() -> Self {
+        let empty = Stack { top: null_mut(), count: 0, unused: 0 };
+        Self(Mutex::new(Kept { stacks: [empty; CLASSES], bytes: 0 }))
+    }
+
+    fn kept(&self) -> MutexGuard<'_, Kept> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Frees the blocks that were not needed since the last call.
+    fn release_unused(&self) {
+        for class in (0..CLASSES).map(Class) {
+            // The lock is taken for each block, so that no thread waits for a system call.
+            for block in std::iter::from_fn(|| self.kept().pop_unused(class)) {
+                // SAFETY: a kept block comes from `System` with this layout, and nothing uses it.
+                unsafe { System.dealloc(block, class.layout()) };
+            }
+        }
+    }
+}
+
+// SAFETY: every block comes from `System`. An allocation with a class has the layout of that class,
+// which is at least as large and as aligned, and any other has its own. Callers pass the same
+// layout again, so each method finds the same class. A block is either kept or in use, never both.
+unsafe impl GlobalAlloc for Allocator {
+    unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
+        let class = Class::of(layout);
+        let reused = class.and_then(|class| self.kept().pop(class));
+        // SAFETY: neither layout is empty.
+        reused.unwrap_or_else(|| unsafe { System.alloc(class.map_or(layout, Class::layout)) })
+    }
+
+    unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
+        let class = Class::of(layout);
+        let reused = class.and_then(|class| self.kept().pop(class));
+        // SAFETY: neither layout is empty, and a reused block is large enough.
+        unsafe {
+            reused
+                .inspect(|block| block.write_bytes(0, layout.size()))
+                .unwrap_or_else(|| System.alloc_zeroed(class.map_or(layout, Class::layout)))
+        }
+    }
+
+    unsafe fn dealloc(&self, block: *mut u8, layout: Layout) {
+        let class = Class::of(layout);
+        // SAFETY: the caller gives up the block, which has the layout of its class if it has one.
+        unsafe {
+            if !class.is_some_and(|class| self.kept().push(class, block)) {
+                System.dealloc(block, class.map_or(layout, Class::layout));
+            }
+        }
+    }
+
+    unsafe fn realloc(&self, block: *mut u8, layout: Layout, new_size: usize) -> *mut u8 {
+        // SAFETY: the caller guarantees that `block` has `layout`, and that `new_size` is valid
+        // with its alignment. The copy fits both blocks, which are distinct.
+        unsafe {
+            let new_layout = Layout::from_size_align_unchecked(new_size, layout.align());
+            match (Class::of(layout), Class::of(new_layout)) {
+                (None, None) => System.realloc(block, layout, new_size),
+                (old, new) if old == new => block,
+                _ => {
+                    let moved = self.alloc(new_layout);
+                    if !moved.is_null() {
+                        moved.copy_from_nonoverlapping(block, layout.size().min(new_size));
+                        self.dealloc(block, layout);
+                    }
+                    moved
+                }
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    /// An allocation in which every byte is `mark`.
+    struct Block<'a> {
+        allocator: &'a Allocator,
+        start: *mut u8,
+        layout: Layout,
+        mark: u8,
+    }
+
+    impl<'a> Block<'a> {
+        fn new(allocator: &'a Allocator, size: usize, align: usize, mark: u8) -> Self {
+            let layout = Layout::from_size_align(size, align).unwrap();
+            // SAFETY: no test asks for zero bytes, and the bytes are written after the check.
+            unsafe {
+                let start = if mark == 0 {
+                    allocator.alloc_zeroed(layout)
+                } else {
+                    allocator.alloc(layout)
+                };
+                assert!(!start.is_null() && start.addr().is_multiple_of(align));
+                if mark != 0 {
+                    start.write_bytes(mark, size);
+                }
+                Self { allocator, start, layout, mark }
+            }
+        }
+
+        fn resize(&mut self, size: usize) {
+            let old = self.layout;
+            self.layout = Layout::from_size_align(size, old.align()).unwrap();
+            // SAFETY: the block has the old layout, and only its new bytes are written.
+            unsafe {
+                self.start = self.allocator.realloc(self.start, old, size);
+                assert!(!self.start.is_null() && self.start.addr().is_multiple_of(old.align()));
+                let kept = old.size().min(size);
+                self.start.add(kept).write_bytes(self.mark, size - kept);
+            }
+        }
+    }
+
+    impl Drop for Block<'_> {
+        fn drop(&mut self) {
+            // SAFETY: the block has this layout, and all of its bytes were written.
+            unsafe {
+                let bytes = std::slice::from_raw_parts(self.start, self.layout.size());
+                assert!(bytes == vec![self.mark; bytes.len()], "the content has changed");
+                self.allocator.dealloc(self.start, self.layout);
+            }
+        }
+    }
+
+    fn blocks(allocator: &Allocator, count: usize, size: usize) -> Vec<Block<'_>> {
+        (0..count).map(|_| Block::new(allocator, size, 1, 1)).collect()
+    }
+
+    /// Returns the bytes that are still kept.
+    fn release(allocator: &Allocator) -> usize {
+        allocator.release_unused();
+        allocator.kept().bytes
+    }
+
+    fn assert_releases_everything(allocator: &Allocator) {
+        release(allocator);
+        assert_eq!(release(allocator), 0);
+    }
+
+    /// Sizes at and around the boundaries of the classes, and outside of their range.
+    fn sizes() -> impl Strategy<Value = usize> {
+        (13..22_usize, 4..8_usize, 0..3_usize)
+            .prop_map(|(power, quarters, offset)| (quarters << (power - 2)) + offset - 1)
+    }
+
+    #[test]
+    fn a_class_fits_its_sizes_and_wastes_at_most_a_quarter() {
+        for size in MIN_BLOCK_BYTES..=MAX_BLOCK_BYTES {
+            let class = Class::of(Layout::from_size_align(size, 1).unwrap()).unwrap();
+            assert!(class.0 < CLASSES && (size..=size + size / 4).contains(&class.bytes()));
+        }
+    }
+
+    #[test]
+    fn blocks_are_kept_while_they_are_needed_in_each_interval() {
+        const SIZE: usize = 64 << 10;
+        let allocator = Allocator::new();
+        drop(blocks(&allocator, 10, SIZE));
+        assert_eq!(release(&allocator), 10 * SIZE);
+
+        for _ in 0..3 {
+            drop(blocks(&allocator, 3, SIZE - 100));
+            assert_eq!(release(&allocator), 3 * SIZE);
+        }
+        assert_eq!(release(&allocator), 0);
+    }
+
+    #[test]
+    fn no_more_than_the_limit_is_kept() {
+        let allocator = Allocator::new();
+        drop(blocks(&allocator, MAX_KEPT_BYTES / MAX_BLOCK_BYTES + 2, MAX_BLOCK_BYTES));
+        assert_eq!(allocator.kept().bytes, MAX_KEPT_BYTES);
+        assert_releases_everything(&allocator);
+    }
+
+    #[test]
+    fn threads_never_share_a_block() {
+        let allocator = Allocator::new();
+        std::thread::scope(|scope| {
+            for mark in 0..4 {
+                let allocator = &allocator;
+                scope.spawn(move || {
+                    for _ in 0..2000 {
+                        let _block = Block::new(allocator, MIN_BLOCK_BYTES, 1, mark);
+                        allocator.release_unused();
+                    }
+                });
+            }
+        });
+        assert_releases_everything(&allocator);
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig::with_cases(32))]
+
+        #[test]
+        fn allocations_keep_their_content_and_alignment(
+            steps in prop::collection::vec((0..4_usize, sizes(), 0..6_u8), 40)
+        ) {
+            let allocator = Allocator::new();
+            let mut slots: [Option<Block<'_>>; 4] = Default::default();
+            for (mark, (slot, size, action)) in (1..).zip(steps) {
+                match (&mut slots[slot], action) {
+                    (Some(block), 0 | 1) => block.resize(size),
+                    (_, 2) => allocator.release_unused(),
+                    (slot, 3) => *slot = Some(Block::new(&allocator, size, 4096, mark)),
+                    (slot, 4) => *slot = Some(Block::new(&allocator, size, 1, 0)),
+                    (slot, _) => *slot = Some(Block::new(&allocator, size, 16, mark)),
+                }
+            }
+            drop(slots);
+            assert_releases_everything(&allocator);
+        }
+    }
+}
