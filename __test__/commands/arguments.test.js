@@ -16,6 +16,15 @@ describe('arguments are converted as in ioredis', () => {
     'numbers, booleans, null and undefined': (c) =>
       c.rpush('k', 1, 1.5, -0, true, false, null, undefined, 10n),
     'an empty key and an empty value': async (c) => [await c.set('', ''), await c.get('')],
+    'a large value with one character that is not ASCII, at any boundary': async (c) => {
+      const digests = [];
+      for (const character of ['é', '☎', '😀', '\ud800'])
+        for (const at of [0, 2 ** 14 - 1, 2 ** 14, 2 ** 16 - 1, 100_000]) {
+          const value = 'a'.repeat(at) + character + 'a'.repeat(100_000 - at);
+          digests.push(await c.eval('return redis.sha1hex(ARGV[1])', 0, value));
+        }
+      return digests;
+    },
     'an undefined key becomes the empty key': async (c) => [await c.set(undefined, 'v'), await c.get('')],
     'objects, dates and symbols': (c) =>
       c.rpush('k', {}, new Date(0), Symbol('s'), { toString: () => 'own' }),

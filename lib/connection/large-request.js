@@ -5,6 +5,23 @@
  */
 const MAX_INLINE_BYTES = 1024;
 
+const SLICE_LENGTH = 16 * 1024;
+/** A UTF-16 code unit takes at most three bytes in UTF-8. */
+const scratch = Buffer.allocUnsafeSlow(3 * SLICE_LENGTH);
+
+/**
+ * For a long string, writing UTF-8 is several times faster than `Buffer.byteLength()`, especially on Alpine.
+ * @param {string} text
+ */
+function isAscii(text) {
+  if (text.length <= MAX_INLINE_BYTES) return Buffer.byteLength(text) === text.length;
+  for (let at = 0; at < text.length; at += SLICE_LENGTH) {
+    const slice = text.slice(at, at + SLICE_LENGTH);
+    if (scratch.write(slice) !== slice.length) return false;
+  }
+  return true;
+}
+
 /**
  * Encodes a large request as a list of ASCII strings and bytes. The addon joins them, so a large value is
  * copied only once.
@@ -18,13 +35,11 @@ function encodeInParts(commands) {
   for (const args of commands) {
     text += `*${args.length}\r\n`;
     for (const arg of args) {
-      const isText = typeof arg === 'string';
-      const size = isText ? Buffer.byteLength(arg) : arg.length;
-      const isAscii = isText && size === arg.length;
-      text += `$${size}\r\n`;
-      if (isAscii && size <= MAX_INLINE_BYTES) text += `${arg}\r\n`;
+      const part = typeof arg === 'string' && isAscii(arg) ? arg : toBytes(arg);
+      text += `$${part.length}\r\n`;
+      if (typeof part === 'string' && part.length <= MAX_INLINE_BYTES) text += `${part}\r\n`;
       else {
-        list.push(text, isAscii ? arg : toBytes(arg));
+        list.push(text, part);
         text = '\r\n';
       }
     }
