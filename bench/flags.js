@@ -1,6 +1,7 @@
 'use strict';
 
 const { readArguments, readPattern, refuse } = require('../scripts/common/flags');
+const { MUSL_NODE_VERSION } = require('../scripts/cross/node');
 const { VERSIONS, latestOf } = require('../scripts/downloads/node-versions');
 const { CLIENTS } = require('./clients');
 const { HISTORY } = require('./history');
@@ -18,6 +19,8 @@ rewrites its tables (about four minutes). Partial runs only print their results.
   --only REGEX     run the cases whose id matches, including unpublished ones;
                    --only . runs all of them (about half an hour)
   --growth         measure how cost grows with value size and clients, and extreme loads
+  --alpine         compare all clients on musl, as in Alpine, and on glibc, and
+                   rewrite only that table (about three minutes, after the builds)
   --clients A,B    compare only these clients in the command cases:
                    ${CLIENT_IDS.slice(0, 4).join(', ')},
                    ${CLIENT_IDS.slice(4).join(', ')}
@@ -68,13 +71,18 @@ function readFlags() {
       clients: { type: 'string' },
       rounds: { type: 'string' },
       slice: { type: 'string' },
-      node: { type: 'string', default: NODE },
+      node: { type: 'string' },
+      alpine: { type: 'boolean', default: false },
       growth: { type: 'boolean', default: false },
       history: { type: 'string', default: HISTORY },
       check: { type: 'boolean', default: false },
       write: { type: 'boolean', default: false }
     }
   });
+  const alpine = Boolean(values.alpine);
+  if (alpine && (values.growth || values.check || values.node !== undefined))
+    refuse(USAGE, '--alpine cannot be combined with --growth, --check or --node');
+
   const quick = Boolean(values.quick);
   const partial = quick || values.growth || values.only !== undefined || values.clients !== undefined;
   const clients = values.clients?.split(',') ?? null;
@@ -86,7 +94,9 @@ function readFlags() {
     clients,
     rounds: positive('--rounds', values.rounds, 3),
     slice: positive('--slice', values.slice, quick ? 120 : 250),
-    node: versionOf(values.node),
+    // Both C libraries get the same version, so that nothing else differs.
+    node: alpine ? MUSL_NODE_VERSION : versionOf(values.node ?? NODE),
+    alpine,
     growth: Boolean(values.growth),
     history: values.history,
     check: Boolean(values.check),

@@ -69,6 +69,9 @@ export interface Single {
   check(result: any): void;
 }
 
+/** The Node.js of each C library, with the environment variables that it needs. */
+export type Systems = Record<'glibc' | 'musl', { execPath: string; variables?: NodeJS.ProcessEnv }>;
+
 /** What one contender has measured in one round. */
 export type Sample = Record<string, number>;
 export type Named = { id: string; label: string };

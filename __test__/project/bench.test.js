@@ -6,6 +6,7 @@ const { spawnSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
+const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 
 function check(flags, file) {
@@ -30,4 +31,47 @@ it('bench --check fails without a history, because it has compared nothing', () 
   );
   assert.equal(status, 1, stderr);
   assert.deepEqual(stdout.match(/^FAILED: [^:]*/gm), ['FAILED: --check compared nothing']);
+});
+
+// The addon for musl takes minutes to build, so this Node.js stands in for both. As musl, it reports far more CPU time.
+it('bench --alpine measures each client on both systems, and rewrites only its own table', () => {
+  const folder = temporaryFolder('bench-');
+  const [slower, preload] = ['slower.js', 'preload.js'].map((name) => path.join(folder, name));
+  const quoted = (name) => JSON.stringify(require.resolve(name));
+  fs.writeFileSync(
+    slower,
+    `const { cpuUsage } = process;
+    process.cpuUsage = () => ({ user: 1e4 * (cpuUsage().user + cpuUsage().system), system: 0 });`
+  );
+  const systems = {
+    glibc: { execPath: process.execPath },
+    musl: { execPath: process.execPath, variables: { NODE_OPTIONS: `--require ${JSON.stringify(slower)}` } }
+  };
+  fs.writeFileSync(
+    preload,
+    `require(${quoted('../../bench/systems')}).prepareSystems = async () => (${JSON.stringify(systems)});
+    const fs = require('node:fs');
+    const { writeFileSync } = fs;
+    fs.writeFileSync = (file, text, ...rest) =>
+      file.startsWith(${JSON.stringify(ROOT + path.sep)})
+        ? console.error(JSON.stringify({ file, text }))
+        : writeFileSync(file, text, ...rest);
+    const flags = require(${quoted('../../bench/flags')}).readFlags();
+    require(${quoted('../../bench/sections')}).measureAll(flags).then((code) => (process.exitCode = code));`
+  );
+  const flags = '--alpine --write --quick --only get64 --clients redis-native,ioredis --rounds 1 --slice 20';
+  const { status, stdout, stderr } = spawnSync(process.execPath, [preload, ...flags.split(' ')], {
+    encoding: 'utf8'
+  });
+  assert.equal(status, 0, stdout + stderr);
+
+  const [{ file, text }, ...others] = stderr.match(/^\{"file".*/gm).map((line) => JSON.parse(line));
+  assert.deepEqual([file, others], [require.resolve('../../docs/performance/README.md'), []]);
+  const section = /<!-- bench-alpine:begin -->.*<!-- bench-alpine:end -->/s;
+  assert.equal(text.replace(section, ''), fs.readFileSync(file, 'utf8').replace(section, ''));
+
+  const [row] = text.match(section)[0].match(/^\| GET 64 B, 100 in flight .*/m);
+  const [, , glibc, musl, , other, ...theirs] = row.split('|').map((cell) => cell.trim());
+  assert.ok(Number(musl) > 10 * Number(glibc) && Number(theirs[1]) > 10 * Number(theirs[0]), row);
+  assert.equal(other, 'ioredis 5');
 });

@@ -124,4 +124,4 @@ async function calls(run) {
   );
 }
 
-module.exports = { calls };
+module.exports = { IDLE, KEEP_HEAP, SLICES, TYPICAL, calls };

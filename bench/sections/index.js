@@ -8,6 +8,8 @@ const { writeSection } = require('../../scripts/generate/published-figures');
 const { addToHistory, compareWithHistory } = require('../history');
 const { describeLoad, describeMachine, describeVersions } = require('../machine');
 const { Run } = require('../run');
+const { prepareSystems } = require('../systems');
+const { alpine } = require('./alpine');
 const { calls } = require('./calls');
 const { commands, observers } = require('./commands');
 const { extremes, growth } = require('./growth');
@@ -35,8 +37,19 @@ function check({ flags, hasCheckedTargets }, entry) {
   ];
 }
 
+/** @param {import('../types').Flags} flags @returns {Promise<Array<(run: Run) => Promise<void>>>} */
+async function sectionsFor(flags) {
+  if (flags.alpine) {
+    const systems = await prepareSystems();
+    return [(run) => alpine(run, systems)];
+  }
+  const usual = [calls, writes, waitReplicas, commands, observers, helpers, memory, loading];
+  return [...(flags.growth ? [] : usual), ...(flags.growth || flags.only ? [growth, extremes] : [])];
+}
+
 /** @param {import('../types').Flags} flags @returns {Promise<number>} exit code */
 async function measureAll(flags) {
+  const sections = await sectionsFor(flags);
   const run = new Run(flags);
   const date = new Date().toISOString().slice(0, 10);
   const versions = await describeVersions();
@@ -44,10 +57,6 @@ async function measureAll(flags) {
   const exception = flags.only || flags.quick ? ', or of fewer rounds in a slow case' : '';
   const how = `Each figure is the median of at least ${flags.rounds} rounds${exception}, in which the clients take turns. A round of continuous load lasts ${flags.slice} ms or more.`;
   say(`${where}\n${how}\nRatios without another name are relative to realtimedb-helpers.`);
-  const sections = flags.growth
-    ? []
-    : [calls, writes, waitReplicas, commands, observers, helpers, memory, loading];
-  if (flags.growth || flags.only) sections.push(growth, extremes);
   for (const section of sections) await section(run).finally(() => run.clear());
 
   const { sentences, repeated, isQuiet } = describeLoad(run.busy);
@@ -59,7 +68,13 @@ async function measureAll(flags) {
   if (run.failures.length > 0) return 1;
   if (!flags.write) return 0;
 
-  writeSection(`${FOLDER}/README.md`, 'bench', [where, `${how} ${sentences}`, ...run.page]);
+  const paragraphs = [where, `${how} ${sentences}`, ...run.page];
+  writeSection(`${FOLDER}/README.md`, flags.alpine ? 'bench-alpine' : 'bench', paragraphs);
+  if (flags.alpine) {
+    say(`Updated ${FOLDER}/README.md.`);
+    return 0;
+  }
+
   for (const [name, svg] of Object.entries(run.charts)) fs.writeFileSync(path.join(ROOT, FOLDER, name), svg);
   if (run.readme.length > 0)
     writeSection('README.md', 'bench', [run.readme.map((item) => `- ${item}`).join('\n')]);
