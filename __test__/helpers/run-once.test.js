@@ -7,6 +7,7 @@ const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const createHelpers = require('../..');
+const clock = require('../../lib/clock');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { isRecordKey } = require('../support/record-key');
 const { redisFor } = require('../support/fixtures');
@@ -17,6 +18,16 @@ const LOST_REPLY = { arrives: true };
 
 const times = (count, call) => Promise.all(Array.from({ length: count }, call));
 const upTo = (count) => Array.from({ length: count }, (_, i) => i + 1);
+
+/** Returns a function that lets a minute pass for the client, after which it renews its records. */
+function mockMinutes(t) {
+  const now = clock.performance.now.bind(clock.performance);
+  let offset = 0;
+  t.mock.method(clock.performance, 'now', () => now() + offset);
+  return () => {
+    offset += 60_000;
+  };
+}
 
 async function setUp(t, options, serverOptions) {
   const server = await redisFor(t, serverOptions);
@@ -92,12 +103,13 @@ it('copies that a proxy delivers after many later calls do not count', async (t)
   await pollUntil(() => old.unanswered.length >= 300);
   old.client.resetAndDestroy();
   assert.deepEqual(await first, upTo(300));
-  for (let call = 0; call < 300; call++) await incrKey('n');
+  mockMinutes(t)();
+  for (const count of upTo(3)) assert.equal(await incrKey('n'), 300 + count);
 
   old.upstream.write(Buffer.concat(late));
   await pollUntil(() => old.unanswered.length === 0);
   old.upstream.destroy();
-  assert.equal(await server.cli('GET', 'n'), '600');
+  assert.equal(await server.cli('GET', 'n'), '303');
 });
 
 it('a call that reconnectOnError sends again after later ones is not skipped', async (t) => {
@@ -122,18 +134,27 @@ it('no call is skipped while a blocking command moves the calls to another conne
   assert.equal(await server.cli('GET', 'n'), '15');
 });
 
-it('the records are one key that expires, and that shrinks after a burst', async (t) => {
-  const { incrKey, server, recordKeys } = await setUp(t, { keyPrefix: 'app:' });
-  await incrKey('n');
+it('the records are one key, whose expiry is renewed, and which shrinks after a burst', async (t) => {
+  const { incrKey, proxy, server, recordKeys } = await setUp(t, { keyPrefix: 'app:' });
+  const passMinute = mockMinutes(t);
+  await times(400, () => incrKey('n'));
   const [key] = await recordKeys();
   assert.ok(key.startsWith('app:') && (await server.cli('TTL', key)) > 3000);
 
-  await times(400, () => incrKey('n'));
+  // The record of a pending call survives a renewal.
   await server.cli('EXPIRE', key, 100);
-  for (let call = 0; call < 300; call++) await incrKey('n');
-  assert.deepEqual(await recordKeys(), [key]);
+  proxy.plannedReset = LOST_REPLY;
+  const pending = incrKey('n');
+  passMinute();
+  assert.deepEqual(await Promise.all([pending, incrKey('n')]), [401, 402]);
   assert.ok((await server.cli('TTL', key)) > 3000);
-  assert.ok((await server.cli('HLEN', key)) <= 101);
+
+  // So does the record of a call behind the one that shrinks the key.
+  passMinute();
+  proxy.plannedReset = LOST_REPLY;
+  assert.deepEqual(await times(2, () => incrKey('n')), [403, 404]);
+  assert.deepEqual([await recordKeys(), await server.cli('HLEN', key)], [[key], 2]);
+  assert.ok((await server.cli('TTL', key)) > 3000);
 });
 
 it('a counter above 2^53 has the same result as with INCR', async (t) => {

@@ -6,9 +6,12 @@
 // write stores the number and the result in that slot, so they are replicated together with the write. A retry finds
 // its number there, and returns the result. A slot is reused only after its call has settled, so calls may reach the
 // server in any order, and a higher number in the slot identifies a late copy from an old connection.
-// After a burst, surplus slots are deleted. The field `floor` stands in for them: all lower numbers have settled.
+//
+// Slot 0 is for a call that starts while no other is pending. It deletes the other slots, which a burst may have left,
+// and then stands in for them, because every lower number has settled.
 
 const { randomUUID } = require('node:crypto');
+const { performance } = require('../clock');
 const { IDEMPOTENT, withScriptFlags } = require('../commands/delivery');
 
 /** @typedef {import('./types').Client} Client */
@@ -23,11 +26,11 @@ const { IDEMPOTENT, withScriptFlags } = require('../commands/delivery');
 
 const RECORDS_PREFIX = 'redis-native:results:';
 /** The commands that the records need, besides those of the write. Doctor checks them. */
-const RECORD_COMMANDS = ['eval', 'expire', 'hdel', 'hmget', 'hset'];
-/** The records expire this long after the last call. A later retry counts as a new call. */
+const RECORD_COMMANDS = ['del', 'eval', 'expire', 'hmget', 'hset'];
+/** The records expire this long after the last new slot. A later retry counts as a new call. */
 const RECORDS_TTL_SECONDS = 3600;
-/** After a burst, each call deletes one free slot until this many are left. */
-const MAX_FREE_SLOTS = 100;
+/** A call takes a new slot this often. Setting the expiry in each call would cost the master more. */
+const RENEWAL_INTERVAL_MS = 60_000;
 
 /** An error of the ACL names a user or a key, which may contain any word. */
 const ACL_ERROR = /\bNOPERM\b|\bACL\b/;
@@ -46,7 +49,7 @@ const mayRefuseScript = (message) =>
   ACL_ERROR.test(message) || !OTHER_ERRORS.some((pattern) => pattern.test(message));
 
 /**
- * Builds the script of a write. It replies with the result and, if the record could not be stored, with the reason.
+ * Builds the script of a write. It replies with the result, and with an error if the record could not be stored.
  * After the write, it never fails.
  * @param {string} body Lua code that sets `result`, or returns an error. In a retry, `result` is already set. The
  *   code finds its key in KEYS[1], and its arguments in ARGV
@@ -54,20 +57,13 @@ const mayRefuseScript = (message) =>
  */
 function recordingScript(body, flags = 0) {
   const lua = `
-local slot, number, surplus, floor = string.match(table.remove(ARGV), '(%d+) (%d+) ?(%d*) ?(%d*)')
-local found = redis.call('HMGET', KEYS[2], slot, 'floor')
+local number, slot = tonumber(table.remove(ARGV)), table.remove(ARGV)
+local found = redis.call('HMGET', KEYS[2], slot, '0')
 local last, result = cmsgpack.unpack(found[1] or found[2] or '\\0')
-number = tonumber(number)
 if last > number then return {0} elseif last < number then result = nil end${body}
-local _, failure = pcall(function()
-  local existed = redis.call('EXPIRE', KEYS[2], '${RECORDS_TTL_SECONDS}')
-  redis.call('HSET', KEYS[2], slot, cmsgpack.pack(number, result))
-  if existed == 0 then redis.call('EXPIRE', KEYS[2], '${RECORDS_TTL_SECONDS}') end
-  if surplus == '' then return end
-  redis.call('HSET', KEYS[2], 'floor', cmsgpack.pack(tonumber(floor)))
-  redis.call('HDEL', KEYS[2], surplus)
-end)
-return {result, failure}`;
+if slot == '0' and last < number then redis.pcall('DEL', KEYS[2]) end
+local stored = redis.pcall('HSET', KEYS[2], slot, cmsgpack.pack(number, result))
+return {result, stored == 1 and redis.pcall('EXPIRE', KEYS[2], ${RECORDS_TTL_SECONDS}) or stored}`;
 
   // The server hashes the text in each call. EVALSHA would avoid that, but a retry after NOSCRIPT changes the order.
   return withScriptFlags(lua.replace(/\n +/g, '\n'), IDEMPOTENT | flags);
@@ -79,8 +75,8 @@ class Records {
   #logger;
   #key = RECORDS_PREFIX + randomUUID();
   #lastNumber = 0;
-  /** No call with a lower number is pending. */
-  #floor = 1;
+  #lastSlot = 0;
+  #renewedAt = Number.NEGATIVE_INFINITY;
   /** @type {number[]} */
   #freeSlots = [];
   #pendingScripts = 0;
@@ -119,36 +115,37 @@ class Records {
    * @param {Write} write
    */
   async #runScript(script, { key, args, plain }) {
-    const number = ++this.#lastNumber;
-    const slot = this.#freeSlots.pop() ?? number;
-    const surplus = this.#freeSlots.length >= MAX_FREE_SLOTS ? this.#freeSlots.pop() : undefined;
-    const call = surplus === undefined ? `${slot} ${number}` : `${slot} ${number} ${surplus} ${this.#floor}`;
-
+    const [slot, number] = [this.#takeSlot(), ++this.#lastNumber];
     this.#pendingScripts++;
     try {
-      return this.#resultOf(await this.#client.eval(script, 2, key, this.#key, args, call));
+      return this.#resultOf(await this.#client.eval(script, 2, key, this.#key, args, slot, number));
     } catch (/** @type {any} */ error) {
       if (error?.name === 'ReplyError' && mayRefuseScript(error.message))
         return this.#runPlainInstead(plain, error.message);
       if (error?.reply !== undefined) error.reply = this.#resultOf(error.reply);
       throw error;
     } finally {
-      this.#freeSlots.push(slot);
-      if (--this.#pendingScripts === 0) this.#onIdle();
+      if (slot > 0) this.#freeSlots.push(slot);
+      if (--this.#pendingScripts === 0 && this.#isRefused) for (const send of this.#waiting.splice(0)) send();
     }
   }
 
-  #onIdle() {
-    this.#floor = this.#lastNumber + 1;
-    if (this.#isRefused) for (const send of this.#waiting.splice(0)) send();
+  #takeSlot() {
+    const now = performance.now();
+    if (now < this.#renewedAt + RENEWAL_INTERVAL_MS) return this.#freeSlots.pop() ?? ++this.#lastSlot;
+
+    this.#renewedAt = now;
+    if (this.#pendingScripts > 0) return ++this.#lastSlot;
+    this.#freeSlots = [];
+    this.#lastSlot = 0;
+    return 0;
   }
 
   /** @param {unknown} reply to the script, which is `QUEUED` after `multi({ pipeline: false })` */
   #resultOf(reply) {
     if (!Array.isArray(reply)) return reply;
-    const [result, failure] = reply;
-    const reason = failure && String(failure.message ?? failure);
-    if (reason && mayRefuseScript(reason)) this.#stopRecording(reason);
+    const [result, stored] = reply;
+    if (stored instanceof Error && mayRefuseScript(stored.message)) this.#stopRecording(stored.message, true);
     return result;
   }
 
@@ -168,10 +165,15 @@ class Records {
     }
   }
 
-  /** @param {string} reason */
-  #stopRecording(reason) {
+  /**
+   * @param {string} reason
+   * @param {boolean} [isCreated] whether a script may have created the key
+   */
+  #stopRecording(reason, isCreated = false) {
     if (this.#isRefused) return;
     this.#isRefused = true;
+    // If the ACL denies EXPIRE, the key would stay for ever. The scripts that are still pending run before DEL.
+    if (isCreated) this.#client.del(this.#key).catch(() => undefined);
     this.#logger.info(
       `redis: the server refuses a script on the key ${RECORDS_PREFIX}* (${reason}). Until the app restarts, ` +
         'the helpers send plain commands, so a lost connection can make a counter count twice'
