@@ -77,6 +77,28 @@ describe('after lost replies', () => {
     }
   });
 
+  it('a count is not taken for an overwrite because a later call has undone it', async (t) => {
+    const { addKey, incrKey, decrKey, proxy, server } = await setUp(t);
+    const [connection] = proxy.open;
+    // Only the reply to SET passes.
+    proxy.rewriteReply = (reply) => (reply.includes('OK') ? reply : Buffer.alloc(0));
+    const [written, up] = [addKey('n', 5), incrKey('n')];
+    await written;
+    const down = decrKey('n');
+    await pollUntil(async () => /cmdstat_decr:/.test(await server.cli('INFO', 'commandstats')));
+
+    proxy.rewriteReply = (reply) => reply;
+    connection.destroy();
+    assert.deepEqual([await up, await down, await server.cli('GET', 'n')], [6, 5, '5']);
+  });
+
+  it('a call that fails at first erases no record of later ones when its retry succeeds', async (t) => {
+    const { incrKey, proxy, server } = await setUp(t);
+    await server.cli('SET', 'other', 'not a number');
+    proxy.plannedReset = { arrives: true, meanwhile: () => server.cli('DEL', 'other') };
+    assert.deepEqual(await Promise.all([incrKey('other'), incrKey('n')]), [1, 1]);
+  });
+
   it('a call counts again if FLUSHALL has erased its first attempt', async (t) => {
     const { incrKey, proxy, server } = await setUp(t);
     await incrKey('n');

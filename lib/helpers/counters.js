@@ -60,7 +60,7 @@ const PLAIN_DECREMENT_IF_EXISTS = withScriptFlags(`return ${IF_EXISTS}`, REPLAYA
 const VALID_EXPIRY = /^[1-9]\d{0,11}$/;
 
 /**
- * The last pending `addKey` or `deleteKey` of each key.
+ * The last pending `addKey` or `deleteKey` of each key, or the last pending count behind one.
  * @type {WeakMap<Client, Map<string, Promise<unknown>>>}
  */
 const overwritesByClient = new WeakMap();
@@ -69,7 +69,7 @@ const overwritesByClient = new WeakMap();
  * Tells the counters of a write that replaces the value of a key.
  * @template T
  * @param {Client} client
- * @param {Key} key
+ * @param {unknown} key
  * @param {Promise<T>} reply to the write
  * @returns {Promise<T>}
  */
@@ -89,9 +89,15 @@ function overwriting(client, key, reply) {
  * @param {Omit<import('./run-once').Write, 'script'> & {scripts: CounterScripts | undefined}} write
  */
 function count(client, logger, { scripts, key, args, plain }) {
-  const isOverwritten = overwritesByClient.get(client)?.has(String(key));
-  const script = isOverwritten ? scripts?.afterOverwrite : scripts?.usual;
-  return runOnce(client, logger, { script, key, args, plain });
+  if (!overwritesByClient.get(client)?.has(String(key)))
+    return runOnce(client, logger, { script: scripts?.usual, key, args, plain });
+
+  // If this call counts again, the calls behind it must do so too.
+  return overwriting(
+    client,
+    key,
+    runOnce(client, logger, { script: scripts?.afterOverwrite, key, args, plain })
+  );
 }
 
 /**

@@ -31,6 +31,8 @@ const RECORD_COMMANDS = ['del', 'eval', 'expire', 'hmget', 'hset'];
 const RECORDS_TTL_SECONDS = 3600;
 /** A call takes a new slot this often. Setting the expiry in each call would cost the master more. */
 const RENEWAL_INTERVAL_MS = 60_000;
+/** If there are more slots at a renewal, they are deleted. */
+const MAX_KEPT_SLOTS = 100;
 
 /** An error of the ACL names a user or a key, which may contain any word. */
 const ACL_ERROR = /\bNOPERM\b|\bACL\b/;
@@ -76,7 +78,7 @@ class Records {
   #key = RECORDS_PREFIX + randomUUID();
   #lastNumber = 0;
   #lastSlot = 0;
-  #renewedAt = Number.NEGATIVE_INFINITY;
+  #renewedAt = performance.now();
   /** @type {number[]} */
   #freeSlots = [];
   #pendingScripts = 0;
@@ -135,7 +137,7 @@ class Records {
     if (now < this.#renewedAt + RENEWAL_INTERVAL_MS) return this.#freeSlots.pop() ?? ++this.#lastSlot;
 
     this.#renewedAt = now;
-    if (this.#pendingScripts > 0) return ++this.#lastSlot;
+    if (this.#pendingScripts > 0 || this.#lastSlot <= MAX_KEPT_SLOTS) return ++this.#lastSlot;
     this.#freeSlots = [];
     this.#lastSlot = 0;
     return 0;
