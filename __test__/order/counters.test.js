@@ -80,19 +80,22 @@ async function checkSeed(t, seed) {
   await (await deployment.master()).cli('MSET', ...KEYS.flatMap((key) => [key, START]));
 
   const sums = await countDuring(apps, deployment.disturb(), seeded(Math.imul(seed, 7919)));
-  const stored = await (await deployment.master()).cli('MGET', ...KEYS);
-  const offBy = KEYS.reduce((total, key, i) => total + Math.abs(stored[i] - sums[key]), 0);
-  // A failover may lose acknowledged writes on a busy machine, and the client then reports them.
-  const reported = apps.reduce((total, { client }) => total + client.stats().possiblyLostWrites, 0);
-  if (reported > 0) t.diagnostic(`${reported} writes were reported as lost`);
-  assert.ok(offBy <= reported, `the counters are ${stored}, but the sums are ${Object.values(sums)}`);
   assert.ok(apps.some(({ client }) => client.stats().commands.retried > 0));
 
   // Only a refusal that a later call has overtaken makes a call fail.
-  const errors = apps
-    .flatMap(({ logger }) => logger.lines.error)
-    .filter(([, text]) => /^(in|de)crKey/.test(text));
-  for (const [error] of errors) assert.match(error.message, /NOREPLICAS|READONLY|LOADING|is not replicated/);
+  const lines = apps.flatMap(({ logger }) => logger.lines.error);
+  const errors = lines.filter(([, text]) => /^(in|de)crKey/.test(text)).map(([error]) => error);
+  for (const { message } of errors) assert.match(message, /NOREPLICAS|READONLY|LOADING|is not replicated/);
+
+  // If that was the refusal of a retry, the first attempt may have counted. A failover may lose acknowledged writes.
+  const uncertain = errors.filter(({ executed }) => executed === 'maybe').length;
+  const lost = apps.reduce((total, { client }) => total + client.stats().possiblyLostWrites, 0);
+  if (uncertain + lost > 0)
+    t.diagnostic(`${uncertain} calls were reported as uncertain, and ${lost} as lost`);
+
+  const stored = await (await deployment.master()).cli('MGET', ...KEYS);
+  const offBy = KEYS.reduce((total, key, i) => total + Math.abs(stored[i] - sums[key]), 0);
+  assert.ok(offBy <= uncertain + lost, `the counters are ${stored}, but the sums are ${Object.values(sums)}`);
 }
 
 const ALL_SEEDS = Array.from({ length: 200 }, (_, i) => i + 1);
