@@ -25,57 +25,44 @@ const BETTER_ADDRESS_WAIT: Duration = Duration::from_secs(2);
 /// that `is_preferred`, or otherwise the first that succeeded. It does not fail before a slower lookup has ended.
 /// `family` is 4, 6, or 0 for both.
 pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
-    Resolved { addresses: mut known, mut slower }: Resolved,
+    Resolved { addresses, mut slower }: Resolved,
     address: &Address,
     family: u8,
     set_up: impl Fn(TcpStream, SocketAddr) -> F,
     is_preferred: impl Fn(&T) -> bool,
 ) -> Result<T, Error> {
-    let mut untried = VecDeque::from(known.clone());
+    let mut candidates = Candidates::default();
+    candidates.add_new(addresses);
     let mut connecting = FuturesUnordered::new();
     let mut setting_up = FuturesUnordered::new();
     let mut outcome = Outcome::default();
-    // The server may be restarting, so these addresses are tried again while others are pending.
-    let mut refused = Vec::new();
-    let mut pending_first_attempts = 0;
     let mut next_start = Instant::now();
     let mut resolving = pin!(resolve_later(address, family));
 
     loop {
-        // Repeated attempts do not delay the result, or they could keep each other going.
-        let has_tried_all =
-            pending_first_attempts == 0 && untried.iter().all(|ip| refused.contains(ip));
-        if has_tried_all && setting_up.is_empty() && slower.is_none() {
+        if candidates.has_tried_all() && setting_up.is_empty() && slower.is_none() {
             return outcome.finish(address);
         }
 
         let is_idle = connecting.is_empty() && setting_up.is_empty();
         if (is_idle || next_start <= Instant::now())
-            && let Some(ip) = untried.pop_front()
+            && let Some(ip) = candidates.start_next()
         {
-            let is_first = !refused.contains(&ip);
-            pending_first_attempts += usize::from(is_first);
-            connecting.push(async move { (connect(ip).await, ip, is_first) });
+            connecting.push(async move { (connect(ip).await, ip) });
             next_start = Instant::now() + CONNECT_HEAD_START;
         }
 
         let give_up_at = outcome.second_best.as_ref().map(|(_, at)| *at + BETTER_ADDRESS_WAIT);
         tokio::select! {
-            Some((connected, ip, is_first)) = connecting.next() => {
-                pending_first_attempts -= usize::from(is_first);
+            Some((connected, ip)) = connecting.next() => {
+                candidates.on_ended(ip, connected.as_ref().is_err_and(Error::is_refused));
                 next_start = Instant::now();
                 match connected {
                     Ok(stream) => {
                         setting_up.push(set_up(stream, ip));
                         next_start += HANDSHAKE_HEAD_START;
                     }
-                    Err(error) => {
-                        if error.is_refused() {
-                            known.retain(|other| *other != ip);
-                            refused.extend(is_first.then_some(ip));
-                        }
-                        outcome.note_connect_error(error);
-                    }
+                    Err(error) => outcome.note_connect_error(error),
                 }
             }
             Some(result) = setting_up.next() => {
@@ -90,18 +77,18 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
             }
             Some(found) = OptionFuture::from(slower.clone()) => {
                 slower = None;
-                untried.extend(add_new(&mut known, found));
+                candidates.add_new(found);
             }
             found = &mut resolving => {
                 // The server may start while the slower lookup is awaited, so the failed addresses are tried again.
                 if connecting.is_empty() && setting_up.is_empty() && outcome.second_best.is_none() {
-                    known.clear();
+                    candidates.known.clear();
                 }
-                untried.extend(add_new(&mut known, found.addresses));
+                candidates.add_new(found.addresses);
                 slower = slower.or(found.slower);
                 resolving.set(resolve_later(address, family));
             }
-            () = sleep_until(next_start), if !untried.is_empty() => {}
+            () = sleep_until(next_start), if !candidates.untried.is_empty() => {}
             Some(()) = OptionFuture::from(give_up_at.map(sleep_until)) => return outcome.finish(address),
         }
     }
@@ -111,11 +98,42 @@ async fn connect(ip: SocketAddr) -> Result<TcpStream, Error> {
     TcpStream::connect(ip).await.map_err(|error| Error::io("connect", &error))
 }
 
-/// Adds the addresses that are not known yet, and returns them.
-fn add_new(known: &mut Vec<SocketAddr>, mut found: Vec<SocketAddr>) -> Vec<SocketAddr> {
-    found.retain(|ip| !known.contains(ip));
-    known.extend(&found);
-    found
+/// The addresses of a host, and the state of the attempts to connect to them.
+#[derive(Default)]
+struct Candidates {
+    /// A lookup does not add these addresses again.
+    known: Vec<SocketAddr>,
+    untried: VecDeque<SocketAddr>,
+    connecting: Vec<SocketAddr>,
+    refused: Vec<SocketAddr>,
+}
+
+impl Candidates {
+    fn add_new(&mut self, mut found: Vec<SocketAddr>) {
+        found.retain(|ip| !self.known.contains(ip));
+        self.known.extend(&found);
+        self.untried.extend(found);
+    }
+
+    fn start_next(&mut self) -> Option<SocketAddr> {
+        self.untried.pop_front().inspect(|ip| self.connecting.push(*ip))
+    }
+
+    /// The server may be restarting, so the next lookup adds an address again that has refused.
+    fn on_ended(&mut self, ip: SocketAddr, is_refused: bool) {
+        self.connecting.retain(|other| *other != ip);
+        if is_refused {
+            self.known.retain(|other| *other != ip);
+            if !self.refused.contains(&ip) {
+                self.refused.push(ip);
+            }
+        }
+    }
+
+    /// Repeated attempts do not count, or they could keep each other going until the timeout.
+    fn has_tried_all(&self) -> bool {
+        self.untried.iter().chain(&self.connecting).all(|ip| self.refused.contains(ip))
+    }
 }
 
 /// What the finished attempts have produced.
