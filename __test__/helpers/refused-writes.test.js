@@ -3,26 +3,15 @@
 // A helper that reads must work while the server refuses writes.
 
 const assert = require('node:assert/strict');
-const fs = require('node:fs');
-const path = require('node:path');
 const { it } = require('node:test');
-const { freePort } = require('../../scripts/servers/free-ports');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { redisFor } = require('../support/fixtures');
 const { ours, rdh } = require('../support/implementations');
 const { pollUntil } = require('../support/poll-until');
+const { RecordingLogger } = require('../support/recording-logger');
+const { REFUSALS } = require('../support/write-refusals');
 
 const CALL_COUNT = 1200;
-
-/** Each function makes the server refuse writes with this error. */
-const REFUSALS = {
-  OOM: (server) => server.cli('CONFIG', 'SET', 'maxmemory', '1'),
-  async MISCONF(server) {
-    fs.mkdirSync(path.join(server.dir, 'dump.rdb', 'inside'), { recursive: true });
-    await server.cli('BGSAVE');
-    await pollUntil(async () => (await server.cli('INFO')).includes('rdb_last_bgsave_status:err'));
-  },
-  READONLY: async (server) => server.cli('REPLICAOF', '127.0.0.1', String(await freePort()))
-};
 
 const READS = [
   ['retrieveCall', 'a', '1'],
@@ -94,3 +83,31 @@ it('the removal of an expired gateway is not sent long after the query', async (
   await client.set('k', 'v');
   assert.equal(await client.hlen('eph-gw-ip:10.0.0.1'), 1);
 });
+
+for (const [title, refuseWrites] of Object.entries({
+  READONLY: REFUSALS.READONLY,
+  NOREPLICAS: (server) => server.cli('CONFIG', 'SET', 'min-replicas-to-write', 1)
+})) {
+  it(`a clean-up that gets ${title} is not retried, and does not wait behind a refused write`, async (t) => {
+    const server = await redisFor(t);
+    const logger = new RecordingLogger();
+    const { client, ...helpers } = ours({ host: server.host, port: server.port }, logger);
+    t.after(() => client.disconnect());
+    await client.zadd('active-call-sids', 1, 'call:a:ended');
+    await client.hset('eph-gw-ip:10.0.0.1', 'expired', 1);
+    await refuseWrites(server);
+    const refusedCleanUps = () => logger.lines.info.filter(([line]) => line.err?.code === title).length;
+    const read = async () => [await helpers.listCalls('a'), await helpers.queryEphemeralGateways('10.0.0.1')];
+
+    // A clean-up that is retried would be sent more than once.
+    for (let round = 0; round < 3; round++) assert.deepEqual(await read(), [[], []]);
+    await pollUntil(() => refusedCleanUps() === 6);
+    const stats = await server.cli('INFO', 'commandstats');
+    for (const name of ['zrem', 'hdel']) assert.match(stats, RegExp(`cmdstat_${name}:.*rejected_calls=3,`));
+
+    helpers.addKey('waits', 1);
+    await pollUntil(async () => /cmdstat_set:/.test(await server.cli('INFO', 'commandstats')));
+    await client.ping();
+    assert.deepEqual([await read(), refusedCleanUps()], [[[], []], 8]);
+  });
+}

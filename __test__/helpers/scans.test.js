@@ -7,6 +7,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { setState } = require('../../lib/client/handle');
 const { bindHelpers } = require('../../lib/helpers/create-helpers');
 const { RecordingLogger } = require('../support/recording-logger');
 
@@ -26,6 +27,7 @@ class ScriptedClient {
   constructor(pages, answer = () => [null, 1]) {
     this.pages = pages;
     this.answer = answer;
+    setState(this, { core: { router: { database: 0 } } });
   }
 
   async scan(...args) {
@@ -61,7 +63,7 @@ class ScriptedClient {
   }
 
   withOptions(contract) {
-    assert.deepEqual(contract, 'deadline' in contract ? { deadline: 500 } : { retry: 'never' });
+    assert.deepEqual(contract, { retry: 'never' });
     return this;
   }
 

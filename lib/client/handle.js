@@ -1,7 +1,7 @@
 'use strict';
 
 const { EventEmitter } = require('node:events');
-const { HELPER, USER_TIMEOUT } = require('../commands/delivery');
+const { HELPER, OPTIONAL, USER_TIMEOUT } = require('../commands/delivery');
 
 /** These methods of an EventEmitter change its listeners. */
 const LISTENER_METHODS = /** @type {const} */ ([
@@ -22,7 +22,7 @@ const LISTENER_METHODS = /** @type {const} */ ([
  * @property {import('../..').Retry} retry
  * @property {number} deadline the deadline of a command, in milliseconds
  * @property {number} commandFlags the flags for every command: `USER_TIMEOUT` if the application has set the
- *   deadline, and `HELPER` for the helpers
+ *   deadline, `HELPER` for the helpers, and `OPTIONAL` for their clean-ups
  * @property {boolean} isHelper true for the helper functions, whose transactions ignore a shared WATCH
  */
 
@@ -68,13 +68,14 @@ class ClientHandle extends EventEmitter {
 /**
  * @template {ClientHandle} T
  * @param {T} client
- * @param {Partial<Pick<HandleState, 'retry' | 'deadline' | 'isHelper'>>} changes
+ * @param {Partial<Pick<HandleState, 'retry' | 'deadline' | 'isHelper'>> & {isOptional?: boolean}} changes
  * @returns {T}
  */
-function deriveHandle(client, changes) {
+function deriveHandle(client, { isOptional, ...changes }) {
   const state = { ...stateOf(client), ...changes };
   if (changes.deadline !== undefined) state.commandFlags |= USER_TIMEOUT;
   if (changes.isHelper) state.commandFlags |= HELPER;
+  if (isOptional) state.commandFlags |= OPTIONAL;
   return setState(Object.create(client), state);
 }
 

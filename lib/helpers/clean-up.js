@@ -1,5 +1,6 @@
 'use strict';
 
+const { deriveHandle } = require('../client/handle');
 const { clearTimeout, setTimeout } = require('../clock');
 
 /** A healthy server on a local network replies well within this time. */
@@ -9,7 +10,8 @@ const DEADLINE_MS = 500;
 
 /**
  * Waits briefly for a write that removes expired entries after a read. The result of the read does not depend
- * on it, because a server may refuse writes, or the client may hold them. The next read tries again.
+ * on it, because a server may refuse writes, or the client may hold them. A refused write ends at once, and
+ * the next read tries again.
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
  * @param {string} helper
@@ -19,7 +21,9 @@ const DEADLINE_MS = 500;
 const cleanUp = (client, logger, helper, remove) =>
   new Promise((resolve) => {
     const timer = setTimeout(resolve, MAX_WAIT_MS);
-    remove(client.withOptions({ deadline: DEADLINE_MS }))
+    const optional = deriveHandle(/** @type {any} */ (client), { deadline: DEADLINE_MS, isOptional: true });
+    // A stub in an app's test may return no promise.
+    Promise.resolve(remove(optional))
       .catch((err) => logger.info({ err }, `${helper}: expired entries were not removed`))
       .finally(() => {
         clearTimeout(timer);

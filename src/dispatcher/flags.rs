@@ -61,6 +61,8 @@ bitflags::bitflags! {
         const UNDECIDED = 1 << 25;
         /// The request is the application's `AUTH`, which changes the user of later commands.
         const CHANGES_USER = 1 << 26;
+        /// The write is a clean-up that its caller repeats later, so it does not wait while the server refuses writes.
+        const OPTIONAL = 1 << 27;
 
         /// The request may be sent although earlier ones wait (`order.rs`).
         const PASSES = 1 << 32;

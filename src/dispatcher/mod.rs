@@ -222,6 +222,13 @@ impl Dispatcher {
             return self.queue.fail(request, &Failure::Conflict, tape);
         }
 
+        if request.flags.contains(Flags::OPTIONAL)
+            && let Some(link) = &mut self.link
+            && let Some(refusal) = link.refusals.admit_optional(&self.queue)
+        {
+            return self.queue.fail(request, &refusal, tape);
+        }
+
         self.deadlines.add(&request);
         self.schedule_trial(request.submitted);
 

@@ -101,6 +101,16 @@ impl RefusedRequests {
         writes.is_trial_due
     }
 
+    /// Makes a new optional write the next trial. If other writes are pending, it returns the refusal instead.
+    pub fn admit_optional(&mut self, queue: &Queue) -> Option<Failure<'static>> {
+        let writes = self.writes.as_mut()?;
+        if queue.iter().any(Request::changes_data) {
+            return Some(Failure::Refusal(writes.error.as_deref()?.to_owned().into()));
+        }
+        writes.is_trial_due = true;
+        None
+    }
+
     pub fn is_trial_due(&self) -> bool {
         self.outstanding.is_none() && self.writes.as_ref().is_some_and(|it| it.is_trial_due)
     }
@@ -152,6 +162,10 @@ impl RefusedRequests {
 
         if request.flags.contains(Flags::EXPIRED) {
             return;
+        }
+
+        if request.flags.contains(Flags::OPTIONAL) {
+            return queue.fail(request, &Failure::Refusal((*error).into()), tape);
         }
 
         // The server has dropped the WATCH together with the transaction, so only the caller can retry that.

@@ -29,7 +29,8 @@ exports.FLAGS = {
   LOADS_SCRIPT: 8388608,
   INTERRUPTS_WATCH: 16777216,
   UNDECIDED: 33554432,
-  CHANGES_USER: 67108864
+  CHANGES_USER: 67108864,
+  OPTIONAL: 134217728
 };
 
 /** Kinds of tokens: `src/resp/tape/token.rs`. */

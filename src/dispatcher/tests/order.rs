@@ -183,6 +183,25 @@ fn a_master_without_good_replicas_gets_one_write_at_a_time_until_it_accepts_one(
 }
 
 #[test]
+fn an_optional_write_is_tried_at_once_and_never_waits_for_a_refusal_to_end() {
+    let clean_up = ("zrem k m", SET | Flags::OPTIONAL);
+    let mut harness = Harness::standalone();
+    for (reply, result) in [(REFUSED, "NOREPLICAS"), (REFUSED, "NOREPLICAS"), (":1\r\n", "1")] {
+        harness.submit(&[clean_up]);
+        assert_eq!(harness.sent(), "zrem k m");
+        harness.reply(reply);
+        assert_eq!(harness.settled(), format!("zrem k m = {result}"));
+    }
+
+    let mut harness = refused();
+    harness.submit(&[clean_up]);
+    assert_eq!(
+        (harness.sent(), harness.settled()),
+        (String::new(), "zrem k m = NOREPLICAS".into())
+    );
+}
+
+#[test]
 fn after_two_seconds_the_write_gets_the_refusal_and_the_read_goes_ahead() {
     for read in [("get second", READ), ("dbsize", KEYS)] {
         let mut harness = refused();
