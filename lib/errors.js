@@ -114,6 +114,17 @@ function withCommandName(error, name) {
   return error;
 }
 
+/** Redis 6 and older put the position in the script before the error of a command, and before its code. */
+const SCRIPT_POSITION =
+  /^(?:ERR Error running script \(call to \w+\): )?(?:@user_script: ?\d+: )+-?(?=[A-Z]+ )/;
+
+/**
+ * @param {ReplyError} error
+ * @returns {ReplyError} the error of the command that has failed inside a script, or else the same error
+ */
+const unwrapScriptError = (error) =>
+  SCRIPT_POSITION.test(error.message) ? new ReplyError(error.message.replace(SCRIPT_POSITION, '')) : error;
+
 /**
  * Returns the message, followed by the code unless the message contains it.
  * @param {{message?: string, code?: string}} error
@@ -129,5 +140,6 @@ exports.ConnectionError = ConnectionError;
 exports.AbortError = AbortError;
 exports.MaxRetriesPerRequestError = MaxRetriesPerRequestError;
 exports.closedError = closedError;
+exports.unwrapScriptError = unwrapScriptError;
 exports.withCommandName = withCommandName;
 exports.messageWithCode = messageWithCode;

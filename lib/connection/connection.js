@@ -2,8 +2,8 @@
 
 const { Batch, CLOSED_BATCH } = require('./batch');
 const { clearTimeout, nextTick, performance, setTimeout } = require('../clock');
-const { IDEMPOTENT, UNDECIDED } = require('../commands/delivery');
-const { RedisError, ReplyError, closedError, withCommandName } = require('../errors');
+const { HELPER, IDEMPOTENT, UNDECIDED } = require('../commands/delivery');
+const { RedisError, ReplyError, closedError, unwrapScriptError, withCommandName } = require('../errors');
 const { isObserved } = require('../metrics/trace');
 const { createNative } = require('./native/create-native');
 const { refreshDefaultCas } = require('./native/default-cas');
@@ -457,8 +457,10 @@ class Connection {
   settle(pending, value) {
     if (value instanceof NativeFailure)
       this.fail(pending, commandError(value.code, value.cause, pending.name, value.replies));
-    else if (value instanceof ReplyError) this.fail(pending, withCommandName(value, pending.name));
-    else {
+    else if (value instanceof ReplyError) {
+      const error = pending.flags & HELPER ? unwrapScriptError(value) : value;
+      this.fail(pending, withCommandName(error, pending.name));
+    } else {
       pending.onSettled?.(undefined, value);
       pending.resolve(value);
     }

@@ -14,6 +14,7 @@ const LIB_FOLDER = path.join(ROOT, 'lib') + path.sep;
  * @property {(error: any) => void} reject
  * @property {string} name the command name for error messages, as the application spelled it
  * @property {number} replies
+ * @property {number} flags
  * @property {Error | undefined} origin has the stack of the application's call, if `showFriendlyErrorStack`
  *   is set
  * @property {boolean} isInternal true for the client's own requests, which are left out of metrics and traces
@@ -116,6 +117,7 @@ function newPending(connection, name, spelling, replies, flags, observed) {
     reject: captured.reject,
     name: spelling,
     replies,
+    flags,
     origin: showFriendlyErrorStack ? new Error() : undefined,
     isInternal: isSendingInternal,
     // This comes last, because a tracing subscriber may send a command, which overwrites `captured`.
