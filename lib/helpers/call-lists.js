@@ -6,6 +6,7 @@ const { cleanUp } = require('./clean-up');
 const { PIPELINE_SIZE } = require('./multi-step/pages');
 const { readCalls } = require('./multi-step/read-calls');
 const { purgeDeadCalls } = require('./multi-step/purge-dead-calls');
+const { scriptOrPlain } = require('./script-refusal');
 const { CALL_SET, PURGE_CALLS_LOCK_KEY } = require('../utils');
 
 /**
@@ -48,6 +49,18 @@ return redis.call('DEL', KEYS[1])`;
 
 /**
  * @param {import('./types').Client} client
+ * @param {string} token
+ */
+const releaseLock = (client, token) =>
+  scriptOrPlain(client, {
+    script: RELEASE_LOCK,
+    keys: [PURGE_CALLS_LOCK_KEY],
+    args: [token],
+    plain: async () => (await client.get(PURGE_CALLS_LOCK_KEY)) === token && client.del(PURGE_CALLS_LOCK_KEY)
+  });
+
+/**
+ * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
  * @returns {Promise<number | undefined>} undefined if another process is purging
  */
@@ -59,7 +72,7 @@ async function purgeCalls(client, logger) {
     const { purged, error } = await purgeDeadCalls(client);
     count = purged;
     if (error) logger.error(error, 'purgeCalls: error scanning the set of calls');
-    await client.eval(RELEASE_LOCK, 1, PURGE_CALLS_LOCK_KEY, token);
+    await releaseLock(client, token);
   } catch (err) {
     logger.error(err, 'purgeCalls: error acquiring or releasing the lock');
   }

@@ -2,59 +2,17 @@
 
 // The counters keep jambonz's call limits, and never expire. So each call must count exactly once.
 
-const { REPLAYABLE, withScriptFlags } = require('../commands/delivery');
 const { returnIfExecuted } = require('./catch-and-log');
+const { RECORDED, UNRECORDED } = require('./recorded-scripts');
 const { firstError } = require('./results');
-const { recordingScript, runOnce } = require('./run-once');
+const { runOnce } = require('./run-once');
+const { scriptOrPlain } = require('./script-refusal');
 
 /** @typedef {import('./types').Client} Client */
 /** @typedef {import('./types').Logger} Logger */
 /** @typedef {string} Key */
 /** @typedef {number | string} Seconds a duration, which is a string if it comes from the environment */
-
-/**
- * @typedef {object} CounterScripts
- * @property {string} usual
- * @property {string} afterOverwrite for a call behind a pending write that replaces the counter. A retry of that write
- *   erases the count. So this script counts again if the counter is back at its value from before the first attempt
- */
-
-/**
- * A Lua number is exact only up to 2^53, so a larger counter is read as a string.
- * @param {string} lua sets `result` to the reply of a command, which may be an error
- * @returns {CounterScripts}
- */
-function counterScripts(lua) {
-  const count = `
-  ${lua}
-  if type(result) == 'table' then return result end
-  if math.abs(result) >= 2^53 then result = redis.call('GET', KEYS[1]) end`;
-
-  const usual = `
-if not result then${count}
-end`;
-  const afterOverwrite = `
-local before = redis.pcall('GET', KEYS[1])
-if not result or result[2] == before then${count}
-  result = {result, type(before) ~= 'table' and before}
-end`;
-  return {
-    usual: recordingScript(usual, REPLAYABLE),
-    afterOverwrite: recordingScript(afterOverwrite, REPLAYABLE)
-  };
-}
-
-const INCREMENT = counterScripts("result = redis.pcall('INCR', KEYS[1])");
-const DECREMENT = counterScripts("result = redis.pcall('DECR', KEYS[1])");
-
-// As in a transaction, the expiry is also set if the key has another type or value, but not if memory is full.
-const INCREMENT_AND_EXPIRE = counterScripts(`result = redis.pcall('INCR', KEYS[1])
-  if type(result) == 'number' or not result.err:find('OOM') then redis.pcall('EXPIRE', KEYS[1], ARGV[1]) end`);
-
-// A script makes EXISTS and DECR atomic. Otherwise the counter could expire between them and restart at -1.
-const IF_EXISTS = "redis.call('EXISTS', KEYS[1]) == 0 and 0 or redis.pcall('DECR', KEYS[1])";
-const DECREMENT_IF_EXISTS = counterScripts(`result = ${IF_EXISTS}`);
-const PLAIN_DECREMENT_IF_EXISTS = withScriptFlags(`return ${IF_EXISTS}`, REPLAYABLE);
+/** @typedef {import('./recorded-scripts').CounterScripts} CounterScripts */
 
 /** The script could not report an invalid expiry together with the counter, so it gets only valid ones. */
 const VALID_EXPIRY = /^[1-9]\d{0,11}$/;
@@ -79,7 +37,8 @@ function overwriting(client, key, reply) {
   overwritesByClient.set(client, overwrites.set(name, reply));
 
   const forget = () => overwrites.get(name) === reply && overwrites.delete(name);
-  reply.then(forget, forget);
+  // A stub in an app's test may return no promise.
+  Promise.resolve(reply).then(forget, forget);
   return reply;
 }
 
@@ -126,12 +85,33 @@ async function incrementInTransaction(client, logger, key, expires) {
   return results?.[0][1];
 }
 
+/**
+ * A script makes EXISTS and DECR atomic. Without one, the counter can expire between them and restart at -1.
+ * @param {Client} client
+ * @param {Key} key
+ */
+const decrementIfExists = (client, key) =>
+  scriptOrPlain(client, {
+    script: UNRECORDED.decrementIfExists,
+    keys: [key],
+    args: [],
+    async plain() {
+      const found = await client.exists(key);
+      return Number(found) === 0 ? found : client.decr(key);
+    }
+  });
+
 const incrKey = returnIfExecuted(
   (client, logger, /** @type {Key} */ key, /** @type {Seconds} */ expires = 0) => {
     if (!expires)
-      return count(client, logger, { scripts: INCREMENT, key, args: [], plain: () => client.incr(key) });
+      return count(client, logger, {
+        scripts: RECORDED.increment,
+        key,
+        args: [],
+        plain: () => client.incr(key)
+      });
 
-    const scripts = VALID_EXPIRY.test(String(expires)) ? INCREMENT_AND_EXPIRE : undefined;
+    const scripts = VALID_EXPIRY.test(String(expires)) ? RECORDED.incrementAndExpire : undefined;
     const plain = () => incrementInTransaction(client, logger, key, expires);
     return count(client, logger, { scripts, key, args: [String(expires)], plain });
   },
@@ -141,15 +121,15 @@ const incrKey = returnIfExecuted(
 
 const decrKey = returnIfExecuted(
   (client, logger, /** @type {Key} */ key) =>
-    count(client, logger, { scripts: DECREMENT, key, args: [], plain: () => client.decr(key) }),
+    count(client, logger, { scripts: RECORDED.decrement, key, args: [], plain: () => client.decr(key) }),
   toCounter,
   (key) => `decrKey: error decrementing ${key}`
 );
 
 const decrKeyIfExists = returnIfExecuted(
   (client, logger, /** @type {Key} */ key) => {
-    const plain = () => client.eval(PLAIN_DECREMENT_IF_EXISTS, 1, key);
-    return count(client, logger, { scripts: DECREMENT_IF_EXISTS, key, args: [], plain });
+    const plain = () => decrementIfExists(client, key);
+    return count(client, logger, { scripts: RECORDED.decrementIfExists, key, args: [], plain });
   },
   toCounter,
   (key) => `decrKeyIfExists: error decrementing ${key}`

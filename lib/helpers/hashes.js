@@ -1,24 +1,10 @@
 'use strict';
 
 const { catchAndLog } = require('./catch-and-log');
-const { isEmpty, isOne } = require('./results');
-const { recordingScript, runOnce } = require('./run-once');
-
-// The script is atomic, so two writers cannot mix their fields. A later writer only renews the expiry, which
-// lets sbc-outbound find the Call-ID of its first attempt. EXPIRE runs first, so that an invalid expiry fails
-// before anything is written. Each HSET sets up to 500 fields, which fit on the Lua stack.
-const CREATE_HASH = `
-local key, expiry = KEYS[1], ARGV[1]
-if expiry ~= '' and redis.call('EXPIRE', key, expiry) == 1 or redis.call('EXISTS', key) == 1 then return 0 end
-for i = 2, #ARGV, 1000 do redis.call('HSET', key, unpack(ARGV, i, math.min(i + 999, #ARGV))) end
-if expiry ~= '' then redis.call('EXPIRE', key, expiry) end
-return 1`;
-
-// A retry finds the hash that its first attempt has created, so it must remember that result.
-const CREATE_HASH_ONCE = recordingScript(`
-local function create()${CREATE_HASH}
-end
-result = math.max(create(), result or 0)`);
+const { RECORDED, UNRECORDED } = require('./recorded-scripts');
+const { isEmpty, isOne, unwrap } = require('./results');
+const { runOnce } = require('./run-once');
+const { scriptOrPlain } = require('./script-refusal');
 
 /**
  * Converts a field value to one argument. An array would otherwise be flattened and shift the following
@@ -59,14 +45,45 @@ async function createIfMissing(client, logger, key, expiry, fields) {
   if (!fields.length) return false;
   try {
     const args = [expiry, ...fields];
-    const plain = () => client.eval(CREATE_HASH, 1, key, args);
-    const created = isOne(await runOnce(client, logger, { script: CREATE_HASH_ONCE, key, args, plain }));
+    const inTransaction = () => createInTransaction(client, key, expiry, fields);
+    const plain = () =>
+      scriptOrPlain(client, { script: UNRECORDED.createHash, keys: [key], args, plain: inTransaction });
+    const created = isOne(await runOnce(client, logger, { script: RECORDED.createHash, key, args, plain }));
     if (!created) logger.info(`createHash: ${key} already exists`);
     return created;
   } catch (err) {
     logger.error(err, `createHash: error creating hash ${key}`);
     throw err;
   }
+}
+
+/**
+ * Creates the hash on a server without scripts. Only one writer finds the key missing. As in realtimedb-helpers, a later
+ * writer adds the fields that the hash lacks.
+ * @param {import('./types').Client} client
+ * @param {string} key
+ * @param {number | string} expiry
+ * @param {any[]} fields
+ * @returns {Promise<number>} 1 if the hash was created
+ */
+async function createInTransaction(client, key, expiry, fields) {
+  const transaction = client.multi().exists(key);
+  for (let at = 0; at < fields.length; at += 2) transaction.hsetnx(key, fields[at], fields[at + 1]);
+  if (expiry !== '') transaction.expire(key, expiry);
+  const results = await transaction.exec().catch((error) => {
+    // EXECABORT does not name the cause, such as OOM.
+    throw error.previousErrors?.[0] ?? error;
+  });
+  // With `sharedWatch: false`, a WATCH of the app can abort the transaction, which also ends that watch.
+  if (results === null) return createInTransaction(client, key, expiry, fields);
+
+  const isCreated = Number(unwrap(results[0])) === 0;
+  const expiryError = expiry !== '' && results[results.length - 1][0];
+  if (!expiryError) return Number(isCreated);
+
+  // The hash would never expire.
+  if (isCreated) await client.del(key);
+  throw expiryError;
 }
 
 const retrieveHash = catchAndLog(

@@ -11,14 +11,15 @@
 // and then stands in for them, because every lower number has settled.
 
 const { randomUUID } = require('node:crypto');
+const { coreOf } = require('../client/handle');
 const { performance } = require('../clock');
-const { IDEMPOTENT, withScriptFlags } = require('../commands/delivery');
+const { isProxyRefusal, isRedisRefusal, mayBeRefusal, runPlainInstead } = require('./script-refusal');
 
 /** @typedef {import('./types').Client} Client */
 /** @typedef {import('./types').Logger} Logger */
 /**
  * @typedef {object} Write
- * @property {string} [script] the result of `recordingScript`; without it, the write is always plain
+ * @property {string} [script] one of `RECORDED` in `recorded-scripts.js`; without it, the write is always plain
  * @property {unknown} key
  * @property {unknown[]} args
  * @property {() => Promise<unknown>} plain sends the same write without a record
@@ -27,49 +28,12 @@ const { IDEMPOTENT, withScriptFlags } = require('../commands/delivery');
 const RECORDS_PREFIX = 'redis-native:results:';
 /** The commands that the records need, besides those of the write. Doctor checks them. */
 const RECORD_COMMANDS = ['del', 'eval', 'expire', 'hmget', 'hset'];
-/** The records expire this long after the last new slot. A later retry counts as a new call. */
-const RECORDS_TTL_SECONDS = 3600;
 /** A call takes a new slot this often. Setting the expiry in each call would cost the master more. */
 const RENEWAL_INTERVAL_MS = 60_000;
 /** If there are more slots at a renewal, they are deleted. */
 const MAX_KEPT_SLOTS = 100;
-
-/** An error of the ACL names a user or a key, which may contain any word. */
-const ACL_ERROR = /\bNOPERM\b|\bACL\b/;
-/** These errors concern the data, the state of the server, or the connection of a proxy to it. */
-const OTHER_ERRORS = [
-  /\bWRONGTYPE\b|not an integer|overflow|invalid expire/,
-  /\b(?:BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|MISCONF|NOAUTH|NOREPLICAS|OOM|READONLY|TRYAGAIN)\b/,
-  /\b(?:[Cc]onnection|upstream|timed out|timeout)\b/
-];
-
-/**
- * Proxies and managed services each refuse a script with their own text, so every unknown error may be a refusal.
- * @param {string} message of an error reply
- */
-const mayRefuseScript = (message) =>
-  ACL_ERROR.test(message) || !OTHER_ERRORS.some((pattern) => pattern.test(message));
-
-/**
- * Builds the script of a write. It replies with the result, and with an error if the record could not be stored.
- * After the write, it never fails.
- * @param {string} body Lua code that sets `result`, or returns an error. In a retry, `result` is already set. The
- *   code finds its key in KEYS[1], and its arguments in ARGV
- * @param {number} [flags] `REPLAYABLE`, if the write need not wait for the announcement of a failover
- */
-function recordingScript(body, flags = 0) {
-  const lua = `
-local number, slot = tonumber(table.remove(ARGV)), table.remove(ARGV)
-local found = redis.call('HMGET', KEYS[2], slot, '0')
-local last, result = cmsgpack.unpack(found[1] or found[2] or '\\0')
-if last > number then return {0} elseif last < number then result = nil end${body}
-if slot == '0' and last < number then redis.pcall('DEL', KEYS[2]) end
-local stored = redis.pcall('HSET', KEYS[2], slot, cmsgpack.pack(number, result))
-return {result, stored == 1 and redis.pcall('EXPIRE', KEYS[2], ${RECORDS_TTL_SECONDS}) or stored}`;
-
-  // The server hashes the text in each call. EVALSHA would avoid that, but a retry after NOSCRIPT changes the order.
-  return withScriptFlags(lua.replace(/\n +/g, '\n'), IDEMPOTENT | flags);
-}
+/** The script takes a call with this number for a late copy, and ends before its write. */
+const NUMBER_OF_PROBE = -1;
 
 /** The records of one helpers object. */
 class Records {
@@ -100,30 +64,33 @@ class Records {
   }
 
   /**
+   * @param {Client} client may have a deadline of its own
    * @param {Write} write
    * @returns {Promise<unknown>}
    */
-  run(write) {
+  run(client, write) {
     const { script, key, plain } = write;
     // The client would flatten an array, and so shift the keys of the script.
     if (script !== undefined && !this.#isRefused && !Array.isArray(key))
-      return this.#runScript(script, write);
+      return this.#runScript(client, script, write);
     if (!this.#isRefused || this.#pendingScripts === 0) return plain();
     return new Promise((resolve) => this.#waiting.push(() => resolve(plain())));
   }
 
   /**
+   * @param {Client} client
    * @param {string} script
    * @param {Write} write
    */
-  async #runScript(script, { key, args, plain }) {
+  async #runScript(client, script, { key, args, plain }) {
     const [slot, number] = [this.#takeSlot(), ++this.#lastNumber];
     this.#pendingScripts++;
     try {
-      return this.#resultOf(await this.#client.eval(script, 2, key, this.#key, args, slot, number));
+      return this.#resultOf(await client.eval(script, 2, key, this.#key, args, slot, number));
     } catch (/** @type {any} */ error) {
-      if (error?.name === 'ReplyError' && mayRefuseScript(error.message))
-        return this.#runPlainInstead(plain, error.message);
+      const probe = () => client.eval(script, 2, key, this.#key, slot, NUMBER_OF_PROBE);
+      if (isRedisRefusal(client, error) || (await isProxyRefusal(client, error, key, probe)))
+        return runPlainInstead(plain, () => this.#stopRecording(error.message));
       if (error?.reply !== undefined) error.reply = this.#resultOf(error.reply);
       throw error;
     } finally {
@@ -147,24 +114,8 @@ class Records {
   #resultOf(reply) {
     if (!Array.isArray(reply)) return reply;
     const [result, stored] = reply;
-    if (stored instanceof Error && mayRefuseScript(stored.message)) this.#stopRecording(stored.message, true);
+    if (mayBeRefusal(stored)) this.#stopRecording(stored.message, true);
     return result;
-  }
-
-  /**
-   * If the server rejects the plain write too, the cause is the write itself, and later ones still use the script.
-   * @param {Write['plain']} plain
-   * @param {string} reason why the script has failed
-   */
-  async #runPlainInstead(plain, reason) {
-    try {
-      const reply = await plain();
-      this.#stopRecording(reason);
-      return reply;
-    } catch (/** @type {any} */ error) {
-      if (error?.executed === 'yes') this.#stopRecording(reason);
-      throw error;
-    }
   }
 
   /**
@@ -183,8 +134,8 @@ class Records {
   }
 }
 
-/** @type {WeakMap<Client, Records>} */
-const recordsByClient = new WeakMap();
+/** @type {WeakMap<object, Records>} */
+const recordsByCore = new WeakMap();
 
 /**
  * @param {Client} client
@@ -193,12 +144,13 @@ const recordsByClient = new WeakMap();
  * @returns {Promise<unknown>} the result of the script, or the reply to the plain write
  */
 function runOnce(client, logger, write) {
-  let records = recordsByClient.get(client);
+  const core = coreOf(client);
+  let records = recordsByCore.get(core);
   if (records === undefined) {
     records = new Records(client, logger);
-    recordsByClient.set(client, records);
+    recordsByCore.set(core, records);
   }
-  return records.run(write);
+  return records.run(client, write);
 }
 
-module.exports = { RECORDS_PREFIX, RECORD_COMMANDS, recordingScript, runOnce };
+module.exports = { RECORDS_PREFIX, RECORD_COMMANDS, runOnce };

@@ -4,7 +4,8 @@ const { unwrap } = require('./results');
 const { PIPELINE_SIZE, memberPages } = require('./multi-step/pages');
 const { pipelined } = require('./multi-step/pipelined');
 const { catchAndLog, returnIfExecuted } = require('./catch-and-log');
-const { recordingScript, runOnce } = require('./run-once');
+const { RECORDED } = require('./recorded-scripts');
+const { runOnce } = require('./run-once');
 const { takeMatching } = require('./multi-step/take-matching');
 
 /** @typedef {string} SetName */
@@ -69,19 +70,9 @@ const addToSortedSet = catchAndLog(
   (name) => `addToSortedSet: error adding to sorted set ${name}`
 );
 
-// ZPOPMIN is atomic, so two processes never receive the same queued call. A plain retry would pop a second call,
-// and drop the first. The retry removes the first one again, because a retry of its ZADD may have restored it.
-const POP = recordingScript(`
-if not result then
-  result = redis.pcall('ZPOPMIN', KEYS[1])
-  if result.err then return result end
-elseif result[1] then
-  redis.call('ZREM', KEYS[1], result[1])
-end`);
-
 const retrieveFromSortedSet = returnIfExecuted(
   (client, logger, /** @type {SetName} */ name) =>
-    runOnce(client, logger, { script: POP, key: name, args: [], plain: () => client.zpopmin(name) }),
+    runOnce(client, logger, { script: RECORDED.pop, key: name, args: [], plain: () => client.zpopmin(name) }),
   ([member]) => (member === undefined ? undefined : withoutTimestamp(member)),
   (name) => `retrieveFromSortedSet: error popping from sorted set ${name}`
 );

@@ -22,6 +22,7 @@ export interface Batch {
   hmget(...args: Args): Batch;
   hmset(...args: Args): Batch;
   hset(...args: Args): Batch;
+  hsetnx(...args: Args): Batch;
   incr(...args: Args): Batch;
   llen(...args: Args): Batch;
   sadd(...args: Args): Batch;
@@ -39,6 +40,7 @@ export interface Client {
   decr(...args: Args): Promise<number>;
   del(...args: Args): Promise<number>;
   eval(script: string, keyCount: number, ...args: Args): Promise<unknown>;
+  exists(...args: Args): Promise<number>;
   get(...args: Args): Promise<string | null>;
   hdel(...args: Args): Promise<number>;
   hgetall(...args: Args): Promise<Hash>;

@@ -2,9 +2,10 @@
 
 // Removes the entries of expired calls from the sorted set of calls. The fast method finds the keys inside a
 // script. Some servers, such as Dragonfly, let a script access only the keys in KEYS; the second method works
-// there.
+// there, and on a server without scripts.
 
 const { CALL_SET } = require('../../utils');
+const { isKnownRefused, scriptOrPlain } = require('../script-refusal');
 const { runAhead } = require('./run-ahead');
 
 /** @typedef {import('../types').Client} Client */
@@ -76,6 +77,8 @@ async function purgeDeadCalls(client) {
  * @returns {Promise<boolean>} false if the server has refused the script, or its access to a key
  */
 async function purgeByRank(client, progress) {
+  if (isKnownRefused(client, PURGE_BY_RANK)) return false;
+
   let isRefused = false;
   const purgePage = async (/** @type {Ranks} */ ranks) => {
     if (isRefused) return 0;
@@ -107,6 +110,7 @@ async function purgeWithDeclaredKeys(client, progress) {
     for (const key of keys) pipeline.exists(key);
     const results = (await pipeline.exec()) ?? [];
 
+    /** @type {string[]} */
     const expired = [];
     for (const [i, [error, count]] of results.entries()) {
       if (error) progress.error ??= error;
@@ -114,7 +118,12 @@ async function purgeWithDeclaredKeys(client, progress) {
     }
 
     if (expired.length === 0) continue;
-    const purged = await client.eval(PURGE_DECLARED_KEYS, 1 + expired.length, CALL_SET, expired, expired);
+    const purged = await scriptOrPlain(client, {
+      script: PURGE_DECLARED_KEYS,
+      keys: [CALL_SET, ...expired],
+      args: expired,
+      plain: () => client.zrem(CALL_SET, expired)
+    });
     progress.purged += Number(purged);
   }
 }
