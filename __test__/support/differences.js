@@ -15,14 +15,14 @@ const DIFFERENCES = [
   {
     id: 'decrKeyIfExists-atomic',
     theirs: '`decrKeyIfExists` sends `EXISTS`, then `DECR`',
-    ours: 'does both in one Lua script',
+    ours: 'does both in one Lua script, [if the server allows scripts](helpers.md#without-scripts)',
     why: 'a counter that expired in between came back as -1 without an expiry',
     test: 'helpers/atomic.test.js'
   },
   {
     id: 'counted-once',
     theirs: 'after a lost reply, `incrKey`, `decrKey` and `decrKeyIfExists` count twice',
-    ours: 'they [count once](rare-cases.md#a-helper-runs-twice), for which the client keeps one key that expires',
+    ours: 'they send a script that [counts once](helpers.md#counters). Traces and metrics show them as `EVAL`, and a stub of `client.incr` or `client.decr` is not called',
     why: 'the call counters never expire, so each error stayed',
     test: 'helpers/run-once.test.js'
   },
@@ -48,7 +48,7 @@ const DIFFERENCES = [
   {
     id: 'retrieveFromSortedSet-atomic',
     theirs: '`retrieveFromSortedSet` sends `ZRANGE`, then `ZREM`',
-    ours: 'sends one `ZPOPMIN`',
+    ours: 'sends a script with one `ZPOPMIN`',
     why: 'two processes that dequeued at the same time got the same caller'
   },
   {
@@ -57,6 +57,13 @@ const DIFFERENCES = [
     ours: 'returns the items that it removed itself',
     why: 'two processes that dequeued at the same time got the same items',
     test: 'helpers/atomic.test.js'
+  },
+  {
+    id: 'queues-newest-call',
+    theirs: 'after an outage, all pending calls for a queue get the same caller',
+    ours: '[only the newest call](helpers.md#queues) gets that caller',
+    why: 'two agents could be connected to one caller',
+    test: 'helpers/pending-pops.test.js'
   },
   {
     id: 'listCalls-expired',

@@ -27,6 +27,12 @@ function catchAndLog(work, describe, fallback) {
 }
 
 /**
+ * @param {any} error
+ * @returns {unknown} the reply to a command that has failed after its successful execution
+ */
+const executedReply = (error) => (error?.reply instanceof Error ? undefined : error?.reply);
+
+/**
  * Like `catchAndLog`, for a helper that pops or counts. If the command fails after its execution, for example
  * with `waitReplicas`, the helper logs that and still returns the result. Serving a caller twice is better than
  * dropping the call, and the apps cannot handle a counter that is undefined.
@@ -45,9 +51,10 @@ function returnIfExecuted(write, toResult, describe) {
       return toResult(await write(client, logger, ...args), client);
     } catch (/** @type {any} */ err) {
       logger.error(err, describe(...args));
-      return err?.reply === undefined || err.reply instanceof Error ? undefined : toResult(err.reply, client);
+      const reply = executedReply(err);
+      return reply === undefined ? undefined : toResult(reply, client);
     }
   };
 }
 
-module.exports = { catchAndLog, returnIfExecuted };
+module.exports = { catchAndLog, executedReply, returnIfExecuted };

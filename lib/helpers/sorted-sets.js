@@ -3,7 +3,8 @@
 const { unwrap } = require('./results');
 const { PIPELINE_SIZE, memberPages } = require('./multi-step/pages');
 const { pipelined } = require('./multi-step/pipelined');
-const { catchAndLog, returnIfExecuted } = require('./catch-and-log');
+const { catchAndLog, executedReply } = require('./catch-and-log');
+const { popForNewest } = require('./pending-pops');
 const { RECORDED } = require('./recorded-scripts');
 const { runOnce } = require('./run-once');
 const { takeMatching } = require('./multi-step/take-matching');
@@ -70,12 +71,37 @@ const addToSortedSet = catchAndLog(
   (name) => `addToSortedSet: error adding to sorted set ${name}`
 );
 
-const retrieveFromSortedSet = returnIfExecuted(
-  (client, logger, /** @type {SetName} */ name) =>
-    runOnce(client, logger, { script: RECORDED.pop, key: name, args: [], plain: () => client.zpopmin(name) }),
-  ([member]) => (member === undefined ? undefined : withoutTimestamp(member)),
-  (name) => `retrieveFromSortedSet: error popping from sorted set ${name}`
-);
+/**
+ * ZPOPMIN is atomic, so two processes never receive the same queued call. It is sent in a script, because a plain retry
+ * would pop a second call, and drop the first.
+ * @param {import('./types').Client} client
+ * @param {import('./types').Logger} logger
+ * @param {SetName} name
+ * @returns {Promise<import('./pending-pops').Taken>}
+ */
+async function takeFirst(client, logger, name) {
+  const membersOf = (/** @type {any} */ [member]) => (member === undefined ? [] : [withoutTimestamp(member)]);
+  try {
+    const plain = () => client.zpopmin(name);
+    return {
+      members: membersOf(await runOnce(client, logger, { script: RECORDED.pop, key: name, args: [], plain }))
+    };
+  } catch (error) {
+    logger.error(error, `retrieveFromSortedSet: error popping from sorted set ${name}`);
+    return { members: membersOf(executedReply(error) ?? []), error };
+  }
+}
+
+/**
+ * @param {import('./types').Client} client
+ * @param {import('./types').Logger} logger
+ * @param {SetName} name
+ * @returns {Promise<string | undefined>}
+ */
+async function retrieveFromSortedSet(client, logger, name) {
+  const [item] = await popForNewest(client, [name], (handle) => takeFirst(handle, logger, name));
+  return item;
+}
 
 const sortedSetLength = catchAndLog(
   (client, _logger, /** @type {SetName} */ name) => client.zcard(name),
@@ -91,8 +117,12 @@ const sortedSetLength = catchAndLog(
  * @param {string} pattern
  */
 async function retrieveByPatternSortedSet(client, logger, name, pattern) {
-  const { members, error } = await takeMatching(client, name, pattern);
-  if (error) logger.error(error, `retrieveByPatternSortedSet: error removing from sorted set ${name}`);
+  const members = await popForNewest(client, [name, pattern], async (handle, onReply) => {
+    const taken = await takeMatching(handle, name, pattern, onReply);
+    if (taken.error)
+      logger.error(taken.error, `retrieveByPatternSortedSet: error removing from sorted set ${name}`);
+    return taken;
+  });
   return members.map(withoutTimestamp);
 }
 

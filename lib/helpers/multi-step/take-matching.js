@@ -15,22 +15,24 @@ const { pipelined } = require('./pipelined');
  * @param {Client} client
  * @param {string} sortedSet
  * @param {string} pattern
+ * @param {() => void} onReply called after each page of the scan, and after each pipeline
  * @returns {Promise<{ members: string[], error?: unknown }>} all removed members, and the first error
  */
-async function takeMatching(client, sortedSet, pattern) {
+async function takeMatching(client, sortedSet, pattern, onReply) {
   /** @type {string[]} */
   const members = [];
   let error;
   const withoutRetry = client.withOptions({ retry: 'never' });
 
   try {
-    for await (const page of memberPages(client, sortedSet, pattern)) {
+    for await (const page of memberPages(client, sortedSet, pattern, onReply)) {
       for await (const { slice, results } of pipelined(withoutRetry, [page], PIPELINE_SIZE, (batch, m) =>
         batch.zrem(sortedSet, m)
       )) {
         const outcomes = await Promise.all(
           results.map((it, i) => outcomeOf(client, sortedSet, slice[i], it))
         );
+        onReply();
         members.push(...slice.filter((_, i) => outcomes[i].isTaken));
         error ??= outcomes.find((outcome) => outcome.error)?.error;
 

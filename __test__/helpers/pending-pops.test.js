@@ -1,0 +1,177 @@
+'use strict';
+
+// Calls for a queue that pile up in an outage. An app reads only the results of the newest ones.
+
+const assert = require('node:assert/strict');
+const { describe, it } = require('node:test');
+const { setImmediate: nextIteration, setTimeout: sleep } = require('node:timers/promises');
+const createHelpers = require('../..');
+const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { redisFor } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
+const { untilLate } = require('../support/until-late');
+
+/** Each function starts a fault, and returns a function that ends it. */
+const FAULTS = {
+  'a hang': ({ server }) => {
+    server.pause();
+    return () => server.resume();
+  },
+  async 'a closed port'({ proxy, client }) {
+    await proxy.setMode('refuse');
+    await pollUntil(() => client.status !== 'ready');
+    return () => proxy.setMode('pass');
+  },
+  async 'refused writes'({ server }) {
+    await server.cli('CONFIG', 'SET', 'min-replicas-to-write', 1);
+    return () => server.cli('CONFIG', 'SET', 'min-replicas-to-write', 0);
+  }
+};
+
+async function setUp(t, callers, options) {
+  const server = await redisFor(t);
+  const proxy = await startProxy({ target: server });
+  const helpers = createHelpers({ host: proxy.host, port: proxy.port, ...options });
+  t.after(() => Promise.all([helpers.client.disconnect(), proxy.stop()]));
+  for (const [priority, caller] of [...callers].entries())
+    await helpers.addToSortedSet('q', caller, priority);
+
+  const pop = () => helpers.retrieveFromSortedSet('q');
+  const left = async () => (await server.cli('ZRANGE', 'q', 0, -1)).map((member) => member.at(-1)).join('');
+  return { ...helpers, server, proxy, pop, left };
+}
+
+const together = (count, call) => Promise.all(Array.from({ length: count }, call));
+
+describe('in an outage', { concurrency: true }, () => {
+  for (const [title, begin] of Object.entries(FAULTS)) {
+    it(`after ${title}, only the newest call has taken a caller`, async (t) => {
+      const app = await setUp(t, 'abcd');
+      await app.addToSortedSet('other', 'z');
+      const askForOne = () => app.retrieveByPatternSortedSet('other', '*z');
+      const end = await begin(app);
+      const calls = [[app.pop(), askForOne()]];
+      await untilLate();
+      while (calls.length < 20) calls.push(await nextIteration([app.pop(), askForOne()]));
+
+      await end();
+      const results = await Promise.all(calls.map((pair) => Promise.all(pair)));
+      assert.deepEqual(results, [...Array(19).fill([undefined, []]), ['a', ['z']]]);
+      assert.equal(await app.left(), 'bcd');
+    });
+
+    it(`after ${title}, calls that start together get their callers in order`, async (t) => {
+      const app = await setUp(t, 'abcde');
+      const end = await begin(app);
+      const abandoned = together(2, app.pop);
+      await untilLate();
+      const newest = together(4, app.pop);
+
+      await end();
+      assert.deepEqual(await Promise.all([abandoned, newest]), [[undefined, undefined], [...'abcd']]);
+      assert.equal(await app.pop(), 'e');
+    });
+  }
+
+  it('the newest call gets the only caller, and an older one gets a further caller', async (t) => {
+    for (const [callers, expected] of [
+      ['a', [undefined, undefined, 'a']],
+      ['ab', [undefined, 'a', 'b']]
+    ]) {
+      const { pop, proxy } = await setUp(t, callers);
+      await proxy.setMode('swallow');
+      const calls = [pop(), pop()];
+      await untilLate();
+      calls.push(pop());
+      await proxy.setMode('pass');
+      assert.deepEqual(await Promise.all(calls), expected);
+    }
+  });
+
+  it('a call gets a caller who was added after the request that it has joined', async (t) => {
+    const { pop, proxy, addToSortedSet } = await setUp(t, '');
+    await proxy.setMode('swallow');
+    const calls = [pop()];
+    await untilLate();
+    calls.push(addToSortedSet('q', 'a'), pop());
+    await proxy.setMode('pass');
+    assert.deepEqual(await Promise.all(calls), [undefined, 1, 'a']);
+  });
+
+  it('calls for other queues, patterns and databases keep their own results', async (t) => {
+    const { pop, proxy, client, ...h } = await setUp(t, 'axy');
+    await proxy.setMode('swallow');
+    const calls = [pop(), h.retrieveByPatternSortedSet('q', '*x')];
+    await untilLate();
+    calls.push(h.retrieveFromSortedSet('other'), h.retrieveByPatternSortedSet('q', '*y'));
+    await proxy.setMode('pass');
+    assert.deepEqual(await Promise.all(calls), ['a', ['x'], undefined, ['y']]);
+
+    await h.addToSortedSet('q', 'b');
+    await proxy.setMode('swallow');
+    const first = pop();
+    await untilLate();
+    const later = [client.select(1), pop()];
+    await proxy.setMode('pass');
+    assert.deepEqual(await Promise.all([first, ...later]), ['b', 'OK', undefined]);
+  });
+
+  it('a call outlasts the deadline of the request that it has joined', async (t) => {
+    const app = await setUp(t, 'ab', { commandDeadline: 6000 });
+    const end = await FAULTS['refused writes'](app);
+    app.pop();
+    await Promise.all([untilLate(), sleep(4000)]);
+    const newest = app.pop();
+    await pollUntil(() => Object.keys(app.client.stats().errors).length > 0);
+    await end();
+    assert.deepEqual([await newest, await app.left()], ['a', 'b']);
+  });
+
+  it('a call that has joined settles by its own deadline', async (t) => {
+    const app = await setUp(t, 'a', { commandDeadline: 6000 });
+    await FAULTS['a closed port'](app);
+    app.pop();
+    await untilLate();
+    const newest = app.pop();
+    // A second full deadline would end more than four seconds after this command's.
+    await assert.rejects(app.client.get('k'), { code: 'ERR_REDIS_DEADLINE' });
+    assert.equal(await Promise.race([newest, sleep(3000, 'pending', { ref: false })]), undefined);
+  });
+
+  it('only a limited number of calls wait, and closing settles them', async (t) => {
+    const app = await setUp(t, 'a');
+    await FAULTS['a closed port'](app);
+    app.pop();
+    await untilLate();
+    let pending = 5000;
+    const calls = together(pending, () => app.pop().then(() => pending--));
+    await nextIteration();
+    assert.equal(pending, 1000);
+    await app.client.quit().catch(() => undefined);
+    await calls;
+  });
+});
+
+describe('on a healthy server with a round trip of 300 ms', () => {
+  it('a blocked event loop changes no result, and each call sends one command', async (t) => {
+    const { pop, proxy, server } = await setUp(t, 'abcdef');
+    await proxy.setMode('delay', 150);
+    const calls = [pop()];
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
+    while (calls.length < 6) calls.push(await sleep(calls.length === 1 ? 10 : 250).then(() => [pop()]));
+
+    assert.deepEqual(await Promise.all(calls.flat()), [...'abcdef']);
+    assert.match(await server.cli('INFO', 'commandstats'), /cmdstat_eval:calls=6,/);
+  });
+
+  it('a scan of many pages is not late', async (t) => {
+    const { proxy, client, retrieveByPatternSortedSet } = await setUp(t, '');
+    await client.zadd('q', Array.from({ length: 4000 }, (_, i) => [i, `1:caller-${i}`]).flat());
+    await proxy.setMode('delay', 150);
+    const first = retrieveByPatternSortedSet('q', '*7');
+    await untilLate();
+    const results = await Promise.all([first, retrieveByPatternSortedSet('q', '*7')]);
+    assert.equal(results.flat().length, 400);
+    assert.ok(results[0].length > results[1].length);
+  });
+});

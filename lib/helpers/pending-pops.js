@@ -1,0 +1,196 @@
+'use strict';
+
+// Keeps an outage from emptying a call queue.
+//
+// An agent's verb times out while its call waits for Redis, and the app starts another. If each of these calls sent a
+// request, each would take a caller when Redis returns, and nobody would read the older results. So once the requests
+// for a queue are late, further calls join them and send nothing. The callers go to the newest calls, and the older
+// calls resolve as for an empty queue.
+
+const { coreOf } = require('../client/handle');
+const { clearInterval, performance, setImmediate, setInterval } = require('../clock');
+const { bytesOf } = require('../connection/encode');
+
+/** @import { Client } from './types' */
+/** @typedef {{ members: string[], error?: unknown }} Taken what a request has removed, and its first error */
+/**
+ * Sends the request of a call. It never rejects. A request of several steps calls `onReply` after each of them.
+ * @typedef {(client: Client, onReply: () => void) => Promise<Taken>} Take
+ */
+/**
+ * @typedef {object} Call
+ * @property {Client} client
+ * @property {Take} take
+ * @property {number} startedAt
+ * @property {(members: string[]) => void} resolve
+ */
+
+/**
+ * Requests are late after a second without a reply. That time is counted in ticks of a timer, between which the event
+ * loop reads replies. So a blocked event loop does not make a request late.
+ */
+const TICK_MS = 100;
+const TICKS_UNTIL_LATE = 10;
+/** The queue limits of the client do not count the calls that send nothing, so they have a limit of their own. */
+const MAX_JOINED_TOGETHER = 1000;
+
+/** The pending calls that have the same arguments. */
+class SameCalls {
+  /** @type {Set<Call>} from the oldest to the newest */
+  #calls = new Set();
+  #requests = 0;
+  #ticksWithoutReply = 0;
+  /** The number of the newest calls that have joined in one iteration of the event loop, or 0 if none has joined. */
+  #joinedTogether = 0;
+  #isSameIteration = false;
+  /** @type {string[][]} the results of the requests, which are handed out together once a call has joined */
+  #results = [];
+  /** @type {number | undefined} the start of the last call whose request has failed */
+  #failedCallStartedAt;
+  #onIdle;
+
+  /** @param {() => void} onIdle called when no call is pending any more */
+  constructor(onIdle) {
+    this.#onIdle = onIdle;
+  }
+
+  tick() {
+    this.#ticksWithoutReply++;
+  }
+
+  /** @param {Call} call */
+  add(call) {
+    this.#calls.add(call);
+    if (this.#joinedTogether > 0 || this.#ticksWithoutReply >= TICKS_UNTIL_LATE) this.#join();
+    else this.#send(call, call.client);
+  }
+
+  #join() {
+    if (!this.#isSameIteration) {
+      this.#joinedTogether = 0;
+      this.#isSameIteration = true;
+      setImmediate(() => {
+        this.#isSameIteration = false;
+      });
+    }
+    this.#joinedTogether = Math.min(this.#joinedTogether + 1, MAX_JOINED_TOGETHER);
+    this.#keepNewest(this.#requests + this.#results.length);
+  }
+
+  /**
+   * Resolves the calls that can get nothing any more. The calls that have joined last all stay.
+   * @param {number} results the number of results that may have to be handed out
+   */
+  #keepNewest(results) {
+    for (const call of this.#calls) {
+      if (this.#calls.size <= Math.max(results, this.#joinedTogether)) return;
+      this.#resolve(call, []);
+    }
+  }
+
+  /**
+   * @param {Call} call
+   * @param {string[]} members
+   */
+  #resolve(call, members) {
+    this.#calls.delete(call);
+    call.resolve(members);
+  }
+
+  /**
+   * @param {Call} call
+   * @param {Client} client
+   */
+  async #send(call, client) {
+    const onReply = () => {
+      this.#ticksWithoutReply = 0;
+    };
+    this.#requests++;
+    const { members, error } = await call.take(client, onReply);
+    this.#requests--;
+    if (error === undefined) onReply();
+
+    if (this.#joinedTogether === 0) this.#resolve(call, members);
+    else if (members.length > 0) this.#results.push(members);
+    else if (error !== undefined) this.#failedCallStartedAt = call.startedAt;
+
+    if (this.#requests === 0 && this.#joinedTogether > 0) this.#handOut();
+    if (this.#calls.size === 0) this.#onIdle();
+  }
+
+  /**
+   * Gives the results to the newest calls. If a call that has joined last gets none, it sends its own request, because
+   * the earlier requests may have failed, or have run before a caller was added.
+   */
+  #handOut() {
+    const results = this.#results.splice(0);
+    const failedAt = this.#failedCallStartedAt;
+    this.#keepNewest(results.length);
+    this.#joinedTogether = 0;
+    this.#failedCallStartedAt = undefined;
+
+    for (const [i, call] of [...this.#calls].entries()) {
+      if (i < results.length) this.#resolve(call, results[i]);
+      else this.#send(call, failedAt === undefined ? call.client : withRemainingTime(call, failedAt));
+    }
+  }
+}
+
+/**
+ * The deadline of an earlier call may have just passed. A later call then has as much time left as it started later.
+ * @param {Call} call
+ * @param {number} earlierStart
+ */
+const withRemainingTime = ({ client, startedAt }, earlierStart) =>
+  client.withOptions({ deadline: Math.max(1, Math.ceil(startedAt - earlierStart)) });
+
+/** The pending calls of one helpers object. */
+class PendingPops {
+  /** @type {Map<string, SameCalls>} */
+  #byArguments = new Map();
+  /** @type {NodeJS.Timeout | undefined} */
+  #timer;
+
+  /**
+   * @param {string} id identifies the arguments
+   * @param {Call} call
+   */
+  add(id, call) {
+    const calls = this.#byArguments.get(id) ?? new SameCalls(() => this.#byArguments.delete(id));
+    this.#byArguments.set(id, calls);
+    this.#timer ??= setInterval(() => this.#tick(), TICK_MS).unref();
+    calls.add(call);
+  }
+
+  #tick() {
+    for (const calls of this.#byArguments.values()) calls.tick();
+    if (this.#byArguments.size > 0) return;
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+}
+
+/** @type {WeakMap<Client, PendingPops>} */
+const popsByClient = new WeakMap();
+
+/** @type {(argument: unknown) => argument is string | Buffer} */
+const isText = (argument) => typeof argument === 'string' || Buffer.isBuffer(argument);
+
+/**
+ * Takes members from a queue, with its own request or with a late one of an earlier call.
+ * @param {Client} client
+ * @param {unknown[]} args the queue, and the pattern if there is one
+ * @param {Take} take
+ * @returns {Promise<string[]>}
+ */
+function popForNewest(client, args, take) {
+  if (!args.every(isText)) return take(client, () => undefined).then(({ members }) => members);
+
+  const pops = popsByClient.get(client) ?? new PendingPops();
+  popsByClient.set(client, pops);
+
+  const id = JSON.stringify([coreOf(client).router.database, args.map(bytesOf)]);
+  return new Promise((resolve) => pops.add(id, { client, take, startedAt: performance.now(), resolve }));
+}
+
+module.exports = { popForNewest };
