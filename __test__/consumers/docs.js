@@ -10,6 +10,7 @@ const PAGES = [
   'MIGRATION.md',
   'docs/installation.md',
   'docs/production.md',
+  'docs/helpers.md',
   'docs/recipes.md',
   'docs/rare-cases.md'
 ];

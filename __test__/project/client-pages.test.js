@@ -13,11 +13,19 @@ const { ROOT } = require('../../scripts/common/root');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { textOf } = require('../consumers/docs');
+const { proxiesFor, redisFor } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
 const { runList } = require('../support/run-list');
 
-const PAGES = ['production', 'reliability', 'rare-cases', 'recipes', 'compatibility', 'options'].map(
-  (name) => `docs/${name}.md`
-);
+const PAGES = [
+  'production',
+  'helpers',
+  'reliability',
+  'rare-cases',
+  'recipes',
+  'compatibility',
+  'options'
+].map((name) => `docs/${name}.md`);
 const EXAMPLES = PAGES.flatMap((page) =>
   Array.from(textOf(page).matchAll(/^```js\n(.+?)^```/gms), ([, code]) => code)
 );
@@ -77,21 +85,22 @@ async function interrupted({ server, client }, command) {
 }
 
 describe('the example', () => {
-  example('that handles errors', 'countCall', async (t, run) => {
+  example('that handles errors', 'recordEvent', async (t, run) => {
     const warnings = [];
-    const countCall = await run({ console: { warn: (line) => warnings.push(line) } }, 'countCall');
+    const recordEvent = await run({ console: { warn: (line) => warnings.push(line) } }, 'recordEvent');
+    const record = (client, key = 'events') => recordEvent(client, key, 'answered');
     const { server, client } = await standalone(t);
-    assert.equal(await countCall(client, 'calls'), 1);
-    await client.rpush('list', 'item');
-    await assert.rejects(countCall(client, 'list'), { code: 'WRONGTYPE' });
+    assert.equal(await record(client), 1);
+    await client.set('text', 'value');
+    await assert.rejects(record(client, 'text'), { code: 'WRONGTYPE' });
     const alone = connect(t, { host: server.host, port: server.port, waitReplicas: 1, waitTimeout: 20 });
-    assert.equal(await countCall(alone, 'calls'), 2);
-    assert.equal(await interrupted({ server, client }, () => countCall(client, 'calls')), undefined);
+    assert.equal(await record(alone), 2);
+    assert.equal(await interrupted({ server, client }, () => record(client)), undefined);
     await Promise.all([new Promise((resolve) => client.once('close', resolve)), server.stop()]);
-    assert.equal(await countCall(client.withOptions({ deadline: 50 }), 'calls'), undefined);
+    assert.equal(await record(client.withOptions({ deadline: 50 })), undefined);
     assert.deepEqual(warnings, [
-      'calls: ERR_REDIS_MAYBE_EXECUTED, executed: maybe',
-      'calls: ERR_REDIS_DEADLINE, executed: no'
+      'events: ERR_REDIS_MAYBE_EXECUTED, executed: maybe',
+      'events: ERR_REDIS_DEADLINE, executed: no'
     ]);
   });
 
@@ -145,6 +154,29 @@ it('a script that is refused inside a transaction is not retried', async (t) => 
   const [[error]] = await client.multi().eval("return redis.call('incr', KEYS[1])", 1, 'calls').exec();
   assert.match(error.message, /NOREPLICAS/);
   assert.equal(client.health().refused, 0);
+});
+
+it('a worker with blockingTimeout leaves a hung master for the next one at its address', async (t) => {
+  const [master, successor] = await Promise.all([redisFor(t), redisFor(t)]);
+  const [proxy] = (await proxiesFor(t, [master])).proxies;
+  const worker = connect(t, {
+    host: proxy.host,
+    port: proxy.port,
+    socketTimeout: 300,
+    blockingTimeout: 1000
+  });
+  await successor.cli('RPUSH', 'jobs', 'job');
+
+  const popped = (async () => {
+    for (;;) {
+      const job = await worker.blpop('jobs', 0);
+      if (job !== null) return job;
+    }
+  })();
+  await pollUntil(async () => /blocked_clients:[1-9]/.test(await master.cli('INFO', 'clients')));
+  master.pause();
+  proxy.target = successor;
+  assert.deepEqual(await popped, ['jobs', 'job']);
 });
 
 describe('docs/production.md', () => {
