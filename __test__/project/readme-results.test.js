@@ -4,6 +4,8 @@
 
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
+const { ORIGINAL, OWN } = require('../../bench/clients');
+const { TYPICAL, summary } = require('../../bench/sections/calls');
 const { readmeSection } = require('../chaos/report/page');
 const { textOf } = require('../consumers/docs');
 
@@ -35,4 +37,14 @@ it('new results keep the columns that the README explains, and mention duplicate
   assert.deepEqual(columnsOf(sectionWith([0, 0, 0])), explained);
   assert.doesNotMatch(sectionWith([0, 0, 0]), /duplicated/);
   assert.deepEqual(columnsOf(sectionWith([0, 0, 1])), [...explained, 'duplicated']);
+});
+
+it("the README's sentence about phone calls gives the master's cost, whether it is higher or lower", () => {
+  const sentenceFor = (masterCpu) => {
+    const costs = { [OWN]: { mainCpu: 1000, masterCpu }, [ORIGINAL]: { mainCpu: 1500, masterCpu: 800 } };
+    return summary(TYPICAL, (id, what) => costs[id][what]);
+  };
+  assert.match(sentenceFor(936), /20 % of a core .+ 30 %\. .+ master 17 % more CPU time than with/);
+  assert.match(sentenceFor(720), /master 10 % less CPU time than with/);
+  assert.match(sentenceFor(801), /master as much CPU time as with/);
 });

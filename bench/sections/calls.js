@@ -95,9 +95,13 @@ function rowsOf({ setup, perSecond, kilobytes, when }, cost) {
 /** @param {Case} load @param {Cost} cost @returns {string} for the README */
 function summary({ perSecond }, cost) {
   const [own, original] = [OWN, ORIGINAL].map((id) => ((cost(id, 'mainCpu') * perSecond) / 1e4).toFixed(0));
+  const extra = Math.round(100 * (cost(OWN, 'masterCpu') / cost(ORIGINAL, 'masterCpu') - 1));
+  const onMaster =
+    extra === 0 ? 'as much CPU time as' : `${Math.abs(extra)} % ${extra > 0 ? 'more' : 'less'} CPU time than`;
   return (
     `At ${perSecond} simulated phone calls per second, each with nine requests through Sentinels, this package takes ` +
-    `${own} % of a core from the app's main thread, and realtimedb-helpers takes ${original} %.`
+    `${own} % of a core from the app's main thread, and realtimedb-helpers takes ${original} %. ` +
+    `Each phone call costs the Redis master ${onMaster} with realtimedb-helpers.`
   );
 }
 
@@ -124,4 +128,4 @@ async function calls(run) {
   );
 }
 
-module.exports = { IDLE, KEEP_HEAP, SLICES, TYPICAL, calls };
+module.exports = { IDLE, KEEP_HEAP, SLICES, TYPICAL, calls, summary };

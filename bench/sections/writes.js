@@ -9,8 +9,8 @@ const { decimal, rate, times } = require('../report/format');
 
 /** `operation` names an entry of helpers/concurrent.js. */
 const CASES = [
-  { operation: 'incr', label: 'INCR', inFlight: 1 },
-  { operation: 'incr', label: 'INCR', inFlight: 50 },
+  { operation: 'incr', label: 'incrKey', inFlight: 1 },
+  { operation: 'incr', label: 'incrKey', inFlight: 50 },
   { operation: 'addKey', label: 'SET EX', inFlight: 1 },
   { operation: 'addKey', label: 'SET EX', inFlight: 50 },
   { operation: 'updateCallStatus', label: 'updateCallStatus', inFlight: 50 }
