@@ -6,9 +6,11 @@ const { version } = require('../package.json');
 const { readArguments } = require('./common/flags');
 const { fail, say } = require('./common/output');
 const { ROOT } = require('./common/root');
+const { NOTICE, pagesWithNotice } = require('./release/announce-npm');
 
 const USAGE = `usage: node scripts/check-release.js TAG [--notes]
-  Checks the tag against the version and the changelog. --notes prints the release notes.`;
+  Checks the tag against the version and the changelog, and that no page says that the package is not on npm.
+  --notes prints the release notes.`;
 
 async function main() {
   const { values, positionals } = readArguments(USAGE, {
@@ -23,6 +25,13 @@ async function main() {
   const [heading, ...body] = section.split('\n');
   if (!/\d{4}-\d{2}-\d{2}$/.test(heading.trim()))
     throw new Error(`the heading "## ${heading}" of CHANGELOG.md does not end with a date`);
+
+  const [outdated] = pagesWithNotice();
+  if (outdated)
+    throw new Error(
+      `${outdated} says that the package is ${NOTICE}: run node scripts/release/announce-npm.js`
+    );
+
   if (values.notes) say(body.join('\n').trim());
 }
 

@@ -42,7 +42,7 @@ const BLOCKS = {
   doctor: commandsWith('MIGRATION.md', 'node_modules/.bin/redis-native doctor'),
   undo: commandsWith('MIGRATION.md', 'swap --undo'),
   swapAll: commandsWith('docs/recipes.md', 'for app in'),
-  swapPublished: commandsWith('MIGRATION.md', `npx ${OURS} swap`),
+  swapPublished: commandsWith('docs/installation.md', `npx ${OURS} swap`),
   install: commandsWith('docs/installation.md', `npm install ${OURS}`),
   findAddon: commandsWith('docs/installation.md', 'grep node_modules/')
 };

@@ -18,6 +18,7 @@ const { check } = require('../../scripts/release/check-artifacts');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startServers } = require('../../scripts/smoke-test/servers');
+const { commandsWith } = require('../consumers/docs');
 const { version } = require('../../package.json');
 
 const ADDON = path.join(ROOT, binaryName());
@@ -71,20 +72,45 @@ it('the workflow packs tarballs that pass the release checks', async () => {
   assert.equal(output.match(/^ +ok +bytes/gm).length, PLATFORMS.length + 2);
 });
 
-it('the changelog and the manifests allow a release', async () => {
-  const folder = temporaryFolder('release-version-');
-  const patterns = ['*package*.json', '*Cargo.*', 'CHANGELOG.md', 'scripts/*.js', 'lib/escape-*'];
-  const files = execFileSync('git', ['ls-files', ...patterns], { cwd: ROOT, encoding: 'utf8' });
-  for (const file of files.trim().split('\n')) fs.cpSync(path.join(ROOT, file), path.join(folder, file));
+describe('the steps of a release', () => {
+  const PAGES = ['README.md', 'MIGRATION.md'];
   const isUnreleased = /^## .*unreleased$/im.test(read('CHANGELOG.md'));
   const next = isUnreleased ? version.replace(/\d+$/, (patch) => String(Number(patch) + 1)) : version;
-  const notes = await shell(
-    folder,
-    `git init --quiet && git add --all
-     node scripts/set-version.js ${next}
-     node scripts/check-release.js v${next} --notes`
-  );
-  assert.notEqual(notes.trim(), '');
+  const check = `node scripts/check-release.js v${next}`;
+
+  /** @returns {Promise<string>} a copy of the files that the steps read, after all steps that precede the check */
+  async function prepared() {
+    const folder = temporaryFolder('release-version-');
+    const patterns = ['*package*.json', '*Cargo.*', 'CHANGELOG.md', ...PAGES, 'scripts/*.js', 'lib/escape-*'];
+    const files = execFileSync('git', ['ls-files', ...patterns], { cwd: ROOT, encoding: 'utf8' });
+    for (const file of files.trim().split('\n')) fs.cpSync(path.join(ROOT, file), path.join(folder, file));
+
+    const [steps] = commandsWith('docs/building.md', 'set-version.js').split('node scripts/check-release.js');
+    await shell(folder, `git init --quiet && git add --all\nversion=${next}\n${steps}`);
+    return folder;
+  }
+
+  it('pass the check, and leave the npm commands on the pages instead of those for a tarball', async () => {
+    const folder = await prepared();
+    assert.notEqual((await shell(folder, `${check} --notes`)).trim(), '');
+
+    const [readme, migration] = PAGES.map((page) => fs.readFileSync(path.join(folder, page), 'utf8'));
+    const [swap, install] = ['npx @jambonz', 'npm install @jambonz'].map((part) =>
+      commandsWith('docs/installation.md', part)
+    );
+    assert.ok(readme.includes(swap) && readme.includes(install) && migration.includes(swap));
+    assert.doesNotMatch(readme + migration, /pack:vendor|The build|line of the output/);
+    for (const text of [read('README.md'), readme])
+      assert.match(text.split('\n').slice(0, 60).join('\n'), /^npm run demo .+\nnpm test /m);
+  });
+
+  it('fail the check while a page says that the package is not on npm', async () => {
+    const folder = await prepared();
+    for (const page of PAGES.toReversed()) {
+      fs.appendFileSync(path.join(folder, page), '**This package is not on npm yet,** so build it.\n');
+      await assert.rejects(shell(folder, check), { stderr: new RegExp(`${page} says .+announce-npm`) });
+    }
+  });
 });
 
 it('the pages and the nightly workflow name the oldest Rust that Cargo.toml allows', () => {
