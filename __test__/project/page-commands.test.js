@@ -33,7 +33,8 @@ it('every npm script and flag that a page names exists', () => {
   for (const [command, name, args = ''] of commands) {
     assert.ok(name in scripts, command);
     for (const flag of args.match(FLAG) ?? []) {
-      flagsOf[name] ??= helpOf(name).match(FLAG);
+      // `helpOf` throws if the script rejects --help, which its text does not list.
+      flagsOf[name] ??= ['--help', ...helpOf(name).match(FLAG)];
       assert.ok(flagsOf[name].includes(flag), command);
     }
   }

@@ -11,9 +11,13 @@ const { version } = require('../../package.json');
 const USAGE = `usage: node scripts/release/check-artifacts.js FILE.node|PACKAGE.tgz ...
   Runs the release checks: size, glibc version and shared libraries.`;
 
-/** The oldest glibc that zig supports on both architectures. Node.js 20 itself needs 2.28. */
+/**
+ * The oldest glibc that zig supports on both architectures. Node.js 20 itself needs 2.28. A plain Debian 12 build needs
+ * 2.34, and fails on RHEL 8 or Debian 11.
+ */
 const GLIBC_FLOOR = '2.17';
 
+/** The limits of size catch files that were included by mistake. */
 const BINARY_LIMIT = 4.5e6;
 /**
  * The package itself has `lib/` and `cli/` as two bundled files, the types, and the templates of `setup`. The limit leaves
