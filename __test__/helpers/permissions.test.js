@@ -88,7 +88,7 @@ describe('an ACL user with the permissions that realtimedb-helpers needs', () =>
     const courtesies = log.map(({ object }) => object.split('|')[0]).filter((object) => !more.has(object));
     assert.deepEqual(
       [...new Set(courtesies)].sort(),
-      ['client', 'hmget', 'ping', 'role'],
+      ['client', 'eval', 'ping', 'role'],
       'denied, and no harm'
     );
   });
