@@ -28,10 +28,10 @@ const FAULTS = {
   }
 };
 
-async function setUp(t, callers, options) {
+async function setUp(t, callers, options, logger) {
   const server = await redisFor(t);
   const proxy = await startProxy({ target: server });
-  const helpers = createHelpers({ host: proxy.host, port: proxy.port, ...options });
+  const helpers = createHelpers({ host: proxy.host, port: proxy.port, ...options }, logger);
   t.after(() => Promise.all([helpers.client.disconnect(), proxy.stop()]));
   for (const [priority, caller] of [...callers].entries())
     await helpers.addToSortedSet('q', caller, priority);
@@ -138,17 +138,43 @@ describe('in an outage', { concurrency: true }, () => {
     assert.equal(await Promise.race([newest, sleep(3000, 'pending', { ref: false })]), undefined);
   });
 
-  it('only a limited number of calls wait, and closing settles them', async (t) => {
-    const app = await setUp(t, 'a');
+  it('an early error of the joined request gives a call no shorter deadline', async (t) => {
+    const { pop, proxy } = await setUp(t, 'ab');
+    await proxy.setMode('swallow');
+    const failed = new Promise((resolve) => {
+      proxy.rewriteReply = (reply) => {
+        if (!reply.includes(':a\r\n')) return reply;
+        resolve();
+        return Buffer.from('-ERR Connection timed out\r\n');
+      };
+    });
+    pop();
+    await untilLate();
+    const newest = pop();
+    await proxy.setMode('delay', 1500);
+    await failed;
+    assert.equal(await newest, 'b');
+  });
+
+  it('the queue limits apply to a burst of calls, and closing settles the others', async (t) => {
+    const app = await setUp(t, 'a', { queueMaxCommands: 100 });
     await FAULTS['a closed port'](app);
     app.pop();
     await untilLate();
-    let pending = 5000;
+    let pending = 2000;
     const calls = together(pending, () => app.pop().then(() => pending--));
-    await nextIteration();
-    assert.equal(pending, 1000);
+    await pollUntil(() => pending <= 1100);
     await app.client.quit().catch(() => undefined);
     await calls;
+  });
+
+  it('a logger that throws rejects only its own call', async (t) => {
+    const logger = { error: (_, text) => assert.doesNotMatch(String(text), /^retrieveFromSortedSet/) };
+    const { pop, client, addToSortedSet } = await setUp(t, '', {}, logger);
+    await client.set('q', 'text');
+    await assert.rejects(pop(), assert.AssertionError);
+    await Promise.all([client.del('q'), addToSortedSet('q', 'a')]);
+    assert.equal(await pop(), 'a');
   });
 });
 

@@ -57,7 +57,7 @@ describe('a proxy that loses its server after a script has run', () => {
   }
 });
 
-for (const words of ['ERR not supported', 'this connection may not run scripts', 'upstream rejects that']) {
+for (const words of ['ERR not supported', 'this connection may not run scripts', 'upstream has no EVAL']) {
   it(`a proxy that refuses scripts with "${words}" gets plain commands, in call order`, async (t) => {
     const { proxy, logger, server, ...h } = await setUp(t, NO_SCRIPTS);
     proxy.rewriteReply = (reply) => (reply.includes('NOPERM') ? Buffer.from(`-${words}\r\n`) : reply);
@@ -75,6 +75,13 @@ for (const words of ['ERR not supported', 'this connection may not run scripts',
     assert.deepEqual(logger.lines.error, []);
   });
 }
+
+it('a proxy that reports a timeout for every script gets no plain command', async (t) => {
+  const { decrKey, proxy, server } = await setUp(t);
+  proxy.rewriteReply = (reply) =>
+    /^\*\d\r\n:/.test(reply) ? Buffer.from('-ERR Connection timed out\r\n') : reply;
+  assert.deepEqual([await decrKey('n'), await server.cli('GET', 'n')], [undefined, '4']);
+});
 
 describe('on a server without scripts', () => {
   it('one of several processes creates a hash, whichever fields they set', async (t) => {

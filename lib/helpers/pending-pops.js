@@ -10,11 +10,12 @@
 const { coreOf } = require('../client/handle');
 const { clearInterval, performance, setImmediate, setInterval } = require('../clock');
 const { bytesOf } = require('../connection/encode');
+const { deadlinesOf } = require('../options/deadlines');
 
 /** @import { Client } from './types' */
-/** @typedef {{ members: string[], error?: unknown }} Taken what a request has removed, and its first error */
+/** @typedef {{ members: string[], error?: any }} Taken what a request has removed, and its first error */
 /**
- * Sends the request of a call. It never rejects. A request of several steps calls `onReply` after each of them.
+ * Sends the request of a call. A request of several steps calls `onReply` after each of them.
  * @typedef {(client: Client, onReply: () => void) => Promise<Taken>} Take
  */
 /**
@@ -23,6 +24,7 @@ const { bytesOf } = require('../connection/encode');
  * @property {Take} take
  * @property {number} startedAt
  * @property {(members: string[]) => void} resolve
+ * @property {(error: unknown) => void} reject
  */
 
 /**
@@ -31,8 +33,10 @@ const { bytesOf } = require('../connection/encode');
  */
 const TICK_MS = 100;
 const TICKS_UNTIL_LATE = 10;
-/** The queue limits of the client do not count the calls that send nothing, so they have a limit of their own. */
+/** The queue limits of the client do not count the calls that send nothing. So further calls send their requests. */
 const MAX_JOINED_TOGETHER = 1000;
+/** A request that the server keeps refusing gets that refusal at its deadline. */
+const DEADLINE_CODES = new Set(['ERR_REDIS_DEADLINE', 'LOADING', 'MASTERDOWN', 'NOREPLICAS', 'READONLY']);
 
 /** The pending calls that have the same arguments. */
 class SameCalls {
@@ -45,8 +49,8 @@ class SameCalls {
   #isSameIteration = false;
   /** @type {string[][]} the results of the requests, which are handed out together once a call has joined */
   #results = [];
-  /** @type {number | undefined} the start of the last call whose request has failed */
-  #failedCallStartedAt;
+  /** @type {number | undefined} the milliseconds after which a request has reached its deadline */
+  #expiredAfter;
   #onIdle;
 
   /** @param {() => void} onIdle called when no call is pending any more */
@@ -60,6 +64,11 @@ class SameCalls {
 
   /** @param {Call} call */
   add(call) {
+    if (this.#isSameIteration && this.#joinedTogether === MAX_JOINED_TOGETHER) {
+      takeAlone(call.client, call.take).then(call.resolve, call.reject);
+      return;
+    }
+
     this.#calls.add(call);
     if (this.#joinedTogether > 0 || this.#ticksWithoutReply >= TICKS_UNTIL_LATE) this.#join();
     else this.#send(call, call.client);
@@ -73,7 +82,7 @@ class SameCalls {
         this.#isSameIteration = false;
       });
     }
-    this.#joinedTogether = Math.min(this.#joinedTogether + 1, MAX_JOINED_TOGETHER);
+    this.#joinedTogether++;
     this.#keepNewest(this.#requests + this.#results.length);
   }
 
@@ -106,13 +115,16 @@ class SameCalls {
       this.#ticksWithoutReply = 0;
     };
     this.#requests++;
-    const { members, error } = await call.take(client, onReply);
+    const { members, error } = await call.take(client, onReply).catch((thrown) => {
+      call.reject(thrown);
+      return { members: [], error: thrown };
+    });
     this.#requests--;
     if (error === undefined) onReply();
 
     if (this.#joinedTogether === 0) this.#resolve(call, members);
     else if (members.length > 0) this.#results.push(members);
-    else if (error !== undefined) this.#failedCallStartedAt = call.startedAt;
+    else if (DEADLINE_CODES.has(error?.code)) this.#expiredAfter = performance.now() - call.startedAt;
 
     if (this.#requests === 0 && this.#joinedTogether > 0) this.#handOut();
     if (this.#calls.size === 0) this.#onIdle();
@@ -124,25 +136,33 @@ class SameCalls {
    */
   #handOut() {
     const results = this.#results.splice(0);
-    const failedAt = this.#failedCallStartedAt;
+    const expiredAfter = this.#expiredAfter;
     this.#keepNewest(results.length);
     this.#joinedTogether = 0;
-    this.#failedCallStartedAt = undefined;
+    this.#expiredAfter = undefined;
 
     for (const [i, call] of [...this.#calls].entries()) {
       if (i < results.length) this.#resolve(call, results[i]);
-      else this.#send(call, failedAt === undefined ? call.client : withRemainingTime(call, failedAt));
+      else this.#send(call, withRemainingTime(call, expiredAfter));
     }
   }
 }
 
 /**
- * The deadline of an earlier call may have just passed. A later call then has as much time left as it started later.
+ * The deadline of a call counts from its start. The default deadlines depend on the state of the connection, so only
+ * an earlier request that has expired shows which one applies.
  * @param {Call} call
- * @param {number} earlierStart
+ * @param {number | undefined} expiredAfter
  */
-const withRemainingTime = ({ client, startedAt }, earlierStart) =>
-  client.withOptions({ deadline: Math.max(1, Math.ceil(startedAt - earlierStart)) });
+function withRemainingTime({ client, startedAt }, expiredAfter) {
+  const { refused, connected } = deadlinesOf(coreOf(client).options);
+  const limit = refused === connected ? connected : expiredAfter;
+  if (limit === undefined) return client;
+  return client.withOptions({ deadline: Math.max(1, Math.floor(startedAt + limit - performance.now())) });
+}
+
+/** @type {(client: Client, take: Take) => Promise<string[]>} */
+const takeAlone = async (client, take) => (await take(client, () => undefined)).members;
 
 /** The pending calls of one helpers object. */
 class PendingPops {
@@ -184,13 +204,15 @@ const isText = (argument) => typeof argument === 'string' || Buffer.isBuffer(arg
  * @returns {Promise<string[]>}
  */
 function popForNewest(client, args, take) {
-  if (!args.every(isText)) return take(client, () => undefined).then(({ members }) => members);
+  if (!args.every(isText)) return takeAlone(client, take);
 
   const pops = popsByClient.get(client) ?? new PendingPops();
   popsByClient.set(client, pops);
 
   const id = JSON.stringify([coreOf(client).router.database, args.map(bytesOf)]);
-  return new Promise((resolve) => pops.add(id, { client, take, startedAt: performance.now(), resolve }));
+  return new Promise((resolve, reject) =>
+    pops.add(id, { client, take, startedAt: performance.now(), resolve, reject })
+  );
 }
 
 module.exports = { popForNewest };

@@ -17,6 +17,8 @@ const OTHER_ERRORS = [
   /\bWRONGTYPE\b|not an integer|overflow|invalid expire/,
   /\b(?:BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|MISCONF|NOAUTH|NOREPLICAS|OOM|READONLY|TRYAGAIN)\b/
 ];
+/** A proxy reports the loss of its server in such words, unless the error is about scripts. */
+const LOST_SERVER = /^(?!.*(?:script|eval|lua|command)).*\b(?:connection|upstream|timed out|timeout)\b/i;
 /** The server has stopped the script, which the helpers' scripts allow only before their write. */
 const LUA_ERROR = /\buser_script\b/;
 
@@ -73,7 +75,8 @@ function isRedisRefusal(client, error) {
  * @returns {Promise<boolean>}
  */
 async function isProxyRefusal(client, error, key, probe) {
-  if (!mayBeRefusal(error) || !mayBeRefusal(await errorOf(probe))) return false;
+  if (!mayBeRefusal(error) || LOST_SERVER.test(error.message)) return false;
+  if (!mayBeRefusal(await errorOf(probe))) return false;
 
   const plainError = await errorOf(() => client.exists(key));
   const hasReachedServer = plainError === undefined || plainError.code === 'NOPERM';
