@@ -100,8 +100,10 @@ declare namespace createHelpers {
    * otherwise.
    *
    * If the client has sent a write again after a lost connection, the helper may return false or 0 although
-   * the write took effect. With the option `stringNumbers`, the helpers return the integers from Redis as
-   * strings. With the option `keyPrefix`, they cannot list conferences or queues.
+   * the write took effect. docs/helpers.md gives the guarantees of the counters, queues and locks.
+   *
+   * With the option `stringNumbers`, the helpers return the integers from Redis as strings. With the option
+   * `keyPrefix`, they cannot list conferences or queues.
    *
    * @example
    * const { client, pushBack, popFront, monitorSet } = createHelpers();
@@ -189,7 +191,8 @@ declare namespace createHelpers {
     /**
      * Creates a hash and returns true. `expiry` is in seconds. If the key already exists, the helper only
      * renews its expiry, and returns false. If `obj` has no fields, the helper does nothing and returns
-     * false. It rejects if an error occurs.
+     * false. It rejects if an error occurs. On a server without scripts, it also adds the fields that an
+     * existing hash lacks.
      */
     createHash(key: string, obj: object | string, expiry?: number | string): Promise<boolean>;
     /** Returns the fields of a hash. */
@@ -242,12 +245,13 @@ declare namespace createHelpers {
     /**
      * Removes and returns the next item of a priority queue. Returns undefined if the queue is empty. Like
      * `popFront`, the helper still returns the item if Redis has removed it and an error occurs afterwards.
+     * If several calls wait in an outage, the older ones may return undefined although the queue has items.
      */
     retrieveFromSortedSet(name: string): Promise<string | undefined>;
     /**
      * Removes and returns the items of a priority queue that match a pattern. The queue stores each item as
      * `TIMESTAMP:item`, so begin the pattern with `*`. If an error occurs, the helper returns the items that
-     * it has collected so far.
+     * it has collected so far. If several calls wait in an outage, the older ones may return no items.
      */
     retrieveByPatternSortedSet(name: string, pattern: string): Promise<string[]>;
     /** Returns the length of a priority queue. */
@@ -320,12 +324,8 @@ declare namespace createHelpers {
     url?: Unchecked;
     /**
      * The time after which a command that has not finished fails. If you do not set this option, the time
-     * depends on what the command waits for. It waits 60 seconds for a connection, and ten minutes for the
-     * reply of a connected server. If the server refuses the command temporarily, as with `NOREPLICAS`, the
-     * client retries it for 15 seconds. However, a refused write normally fails after only two seconds if a
-     * command that depends on it waits behind it, such as a read of the same key. The client that the helper
-     * functions use waits longer while no server answers (docs/production.md). Blocking commands and scans
-     * can take longer than the deadline. Range: 1 to 2^31.
+     * depends on what the command waits for (docs/production.md). Blocking commands and scans can take longer
+     * than the deadline. Range: 1 to 2^31.
      */
     commandDeadline?: number | undefined;
     /**
@@ -433,10 +433,9 @@ declare namespace createHelpers {
      */
     path?: string | undefined;
     /**
-     * The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, if the DNS
-     * lookup of a host name fails or takes half a second, the client also looks up its IPv4 addresses alone.
-     * For a short name that has only an IPv6 address, that can lead to another server (docs/rare-cases.md),
-     * so use the full name or 6. Default: `0`.
+     * The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, a short
+     * name that has only an IPv6 address can lead to another server (docs/rare-cases.md), so use the full
+     * name or 6. Default: `0`.
      */
     family?: Unchecked;
     /**
@@ -488,7 +487,8 @@ declare namespace createHelpers {
     /**
      * This sets `suspectAfter`. Without Sentinels, the client also leaves a server that has been silent for
      * this long, once another server answers as a master at the same address. To tell the servers apart, it
-     * needs `INFO` and `CLIENT ID`. Silence alone does not close a connection.
+     * needs `INFO` and `CLIENT ID`. Silence alone does not close a connection. A client that only waits in a
+     * blocking command also needs `blockingTimeout`.
      */
     socketTimeout?: number | undefined;
     /**

@@ -27,7 +27,7 @@ const OWN = {
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_COMMAND_DEADLINE',
     description:
-      'The time after which a command that has not finished fails. If you do not set this option, the time depends on what the command waits for. It waits 60 seconds for a connection, and ten minutes for the reply of a connected server. If the server refuses the command temporarily, as with `NOREPLICAS`, the client retries it for 15 seconds. However, a refused write normally fails after only two seconds if a command that depends on it waits behind it, such as a read of the same key. The client that the helper functions use [waits longer while no server answers](production.md#how-long-commands-wait). Blocking commands and scans can take longer than the deadline.'
+      'The time after which a command that has not finished fails. If you do not set this option, the time [depends on what the command waits for](production.md#how-long-commands-wait). Blocking commands and scans can take longer than the deadline.'
   },
   answerDeadline: {
     implicit: '`commandDeadline`, or else 10 minutes (20 minutes for the helper functions)',
@@ -163,7 +163,7 @@ const SUPPORTED = {
     default: 0,
     variable: 'JAMBONES_REDIS_FAMILY',
     description:
-      "The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, if the DNS lookup of a host name fails or takes half a second, the client also looks up its IPv4 addresses alone. For a short name that has only an IPv6 address, that [can lead to another server](rare-cases.md#the-name-server-drops-ipv6-queries), so use the full name or 6."
+      "The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, a short name that has only an IPv6 address [can lead to another server](rare-cases.md#the-name-server-drops-ipv6-queries), so use the full name or 6."
   },
   username: {
     type: 'string',
@@ -219,7 +219,7 @@ const SUPPORTED = {
   socketTimeout: {
     type: 'number',
     description:
-      'This sets `suspectAfter`. Without Sentinels, the client also leaves a server that has been silent for this long, once another server answers as a master at the same address. To tell the servers apart, it needs `INFO` and `CLIENT ID`. Silence alone does not close a connection.'
+      'This sets `suspectAfter`. Without Sentinels, the client also leaves a server that has been silent for this long, once another server answers as a master at the same address. To tell the servers apart, it needs `INFO` and `CLIENT ID`. Silence alone does not close a connection. A client that only waits in a blocking command also needs `blockingTimeout`.'
   },
   commandTimeout: {
     type: 'number',
