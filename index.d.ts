@@ -117,10 +117,8 @@ declare namespace createHelpers {
     client: Redis;
 
     /**
-     * Creates or updates the record of a call. The record expires after `JAMBONES_MAX_CALL_LIFETIME` seconds.
-     * If `sipStatus` is 200 or higher, it expires after `JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED` seconds
-     * instead. The argument `serviceUrl` is stored only if `sipStatus` is 100. Returns false if storing the
-     * call fails.
+     * Creates or updates the record of a call. docs/configuration.md says when the record expires. The
+     * argument `serviceUrl` is stored only if `sipStatus` is 100. Returns false if storing the call fails.
      */
     updateCallStatus(callInfo: CallInfo, serviceUrl?: string): Promise<boolean>;
     /** Returns the fields of a call. */
@@ -434,8 +432,7 @@ declare namespace createHelpers {
     path?: string | undefined;
     /**
      * The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, a short
-     * name that has only an IPv6 address can lead to another server (docs/rare-cases.md), so use the full
-     * name or 6. Default: `0`.
+     * name that has only an IPv6 address can lead to another server (docs/rare-cases.md). Default: `0`.
      */
     family?: Unchecked;
     /**
@@ -486,9 +483,9 @@ declare namespace createHelpers {
     noDelay?: boolean | undefined;
     /**
      * This sets `suspectAfter`. Without Sentinels, the client also leaves a server that has been silent for
-     * this long, once another server answers as a master at the same address. To tell the servers apart, it
-     * needs `INFO` and `CLIENT ID`. Silence alone does not close a connection. A client that only waits in a
-     * blocking command also needs `blockingTimeout`.
+     * this long (docs/rare-cases.md), once another server answers as a master at the same address. Silence
+     * alone does not close a connection. A client that only waits in a blocking command also needs
+     * `blockingTimeout`.
      */
     socketTimeout?: number | undefined;
     /**

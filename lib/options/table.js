@@ -163,7 +163,7 @@ const SUPPORTED = {
     default: 0,
     variable: 'JAMBONES_REDIS_FAMILY',
     description:
-      "The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, a short name that has only an IPv6 address [can lead to another server](rare-cases.md#the-name-server-drops-ipv6-queries), so use the full name or 6."
+      "The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, a short name that has only an IPv6 address [can lead to another server](rare-cases.md#the-name-server-drops-ipv6-queries)."
   },
   username: {
     type: 'string',
@@ -219,7 +219,7 @@ const SUPPORTED = {
   socketTimeout: {
     type: 'number',
     description:
-      'This sets `suspectAfter`. Without Sentinels, the client also leaves a server that has been silent for this long, once another server answers as a master at the same address. To tell the servers apart, it needs `INFO` and `CLIENT ID`. Silence alone does not close a connection. A client that only waits in a blocking command also needs `blockingTimeout`.'
+      'This sets `suspectAfter`. Without Sentinels, the client also [leaves a server that has been silent for this long](rare-cases.md#the-master-changes-without-sentinels), once another server answers as a master at the same address. Silence alone does not close a connection. A client that only waits in a blocking command also needs `blockingTimeout`.'
   },
   commandTimeout: {
     type: 'number',
