@@ -49,7 +49,7 @@ class App extends Ledger {
   /** Appends a unique item. RPUSH is not idempotent, so a blind retry shows up as a duplicate. */
   journal() {
     const line = `${this.name}-${++this.#lines}`;
-    return this.#issue('rpush', line, () => this.helpers.pushBack(this.list, line));
+    return this.#issue('rpush', line, () => this.helpers.client.rpush(this.list, line));
   }
 
   /** @param {() => Promise<any>} issue */

@@ -2,9 +2,11 @@
 
 // Computes the results of a run, with the field names that --json prints.
 
+const { toShared } = require('../scripts/workload/clock');
 const { firstWriteAfter, judge } = require('../scripts/workload/oracle');
 
 /** @import { Entry, Ledger } from '../scripts/workload/types' */
+/** @import { Turn } from '../scripts/workload/promotion-watch' */
 
 /** The longest time without an acknowledged write, including a gap that lasts until the end. @param {Ledger} ledger */
 function longestGap({ entries, stoppedAt }) {
@@ -18,12 +20,33 @@ const longestWait = ({ entries, stoppedAt }) =>
   entries.reduce((longest, { issued, settled = stoppedAt }) => Math.max(longest, settled - issued), 0);
 
 /**
+ * Selects the writes that the failed master may have acknowledged without replicating them. It replicates in order, so
+ * a write that was acknowledged before a replicated one was issued is not among them.
+ * @param {Entry[]} entries of all apps
+ * @param {string[]} list of the new master
+ * @param {Turn} promotion
+ * @returns {(entry: Entry) => boolean}
+ */
+function lastWritesOfFailedMaster(entries, list, { length, notBefore }) {
+  const replicated = new Set(list.slice(0, length));
+  const from = entries.reduce(
+    (last, { id, issued }) => (replicated.has(id) ? Math.max(last, issued) : last),
+    0
+  );
+  const until = toShared(notBefore);
+  return ({ settled }) => Number(settled) > from && Number(settled) < until;
+}
+
+/**
  * @param {Array<Ledger & {name: string}>} ledgers of the apps that did not crash
  * @param {string[]} list that they appended to
- * @param {{faultAt: number, oldUntil: number, promotion?: {at: number, length: number}}} times `oldUntil`: no other
- *   node than the broken master has answered before
+ * @param {object} fault
+ * @param {number} fault.faultAt
+ * @param {number} fault.oldUntil no other node than the broken master has answered before
+ * @param {Turn} [fault.promotion]
+ * @param {boolean} fault.isPlanned the master was replaced although it had not failed
  */
-function account(ledgers, list, { faultAt, oldUntil, promotion }) {
+function account(ledgers, list, { faultAt, oldUntil, promotion, isPlanned }) {
   const all = ledgers.flatMap(({ entries }) => entries);
   /** @param {(entry: Entry) => boolean} counts */
   const judged = (counts) =>
@@ -57,6 +80,8 @@ function account(ledgers, list, { faultAt, oldUntil, promotion }) {
     accounting: {
       ...rowOf('all writes', writes),
       lostAcknowledgedBeforeFault: judged(({ settled }) => Number(settled) < oldUntil).lost,
+      lostUnreplicated:
+        promotion && !isPlanned ? judged(lastWritesOfFailedMaster(all, list, promotion)).lost : 0,
       twiceInFlightAtFault: all.filter(wasInFlight).filter(isDuplicated).length,
       codes: writes.failed,
       // Only the list items are checked in Redis.
@@ -71,4 +96,12 @@ function account(ledgers, list, { faultAt, oldUntil, promotion }) {
   };
 }
 
-module.exports = { account };
+/**
+ * No client can save a write that the failed master acknowledged and never replicated, so that loss alone is no failure.
+ * @param {ReturnType<typeof account>} results
+ */
+function hasPassed({ accounting: { lost, lostUnreplicated, twice, unsettled }, reads }) {
+  return lost === lostUnreplicated && twice + unsettled + reads.unsettled + reads.wrongAnswers === 0;
+}
+
+module.exports = { account, hasPassed };

@@ -9,7 +9,7 @@ const { watchSentinels } = require('../scripts/servers/sentinel-events');
 const { Worker } = require('../scripts/workload/client-process');
 const { Screen } = require('./view/screen');
 const { DOWN_AFTER_MS } = require('./deployment');
-const { account } = require('./outcome');
+const { account, hasPassed } = require('./outcome');
 
 /** @typedef {import('./deployment').Deployment} Deployment */
 /** @typedef {{phoneCalls: number, waiting: number, latencies: number[]}} Report */
@@ -214,21 +214,20 @@ class Run {
   #account(before, after, ledgers, list) {
     const { options, deployment } = this;
     const faultAt = toShared(this.faultAt ?? 0);
+    const isPlanned = options.fault === 'failover';
     // No other node replies before the master is marked as down.
-    const oldUntil = faultAt + (options.fault === 'failover' ? 0 : DOWN_AFTER_MS);
+    const oldUntil = faultAt + (isPlanned ? 0 : DOWN_AFTER_MS);
     const named = ledgers.flatMap((ledger, i) => (ledger ? [{ ...ledger, name: APPS[i] }] : []));
     const crashed = this.apps.flatMap(({ name, worker: { stderr } }, i) =>
       ledgers[i] ? [] : [{ name, stderr }]
     );
-    const counted = account(named, list, { faultAt, oldUntil, promotion: this.#promotion() });
-    const { lost, twice, unsettled, apps } = counted.accounting;
+    const counted = account(named, list, { faultAt, oldUntil, promotion: this.#promotion(), isPlanned });
+    const { apps } = counted.accounting;
     const firstWrites = apps.flatMap(({ name, firstWrite: ms }) =>
       ms === null ? [] : [{ ms, source: 'app', name, text: 'first write on the new master acknowledged' }]
     );
     return {
-      ok:
-        lost + twice + unsettled + counted.reads.unsettled + counted.reads.wrongAnswers + crashed.length ===
-        0,
+      ok: hasPassed(counted) && crashed.length === 0,
       client: options.client,
       fault: deployment.servers ? options.fault : 'none',
       seconds: options.seconds,

@@ -7,10 +7,10 @@ const path = require('node:path');
 const { test } = require('node:test');
 const { LONG } = require('../support/long-tests');
 
-function runDemo(...args) {
+function runDemo(args, variables = {}) {
   const clean = Object.entries(process.env).filter(([name]) => !/^(ENABLE_)?JAMBONES_REDIS_/.test(name));
   const script = path.join(__dirname, '../..', 'demo', 'index.js');
-  const env = Object.fromEntries(clean);
+  const env = { ...Object.fromEntries(clean), ...variables };
   const { status, ...output } = spawnSync(process.execPath, [script, ...args], {
     env,
     timeout: 600_000,
@@ -20,26 +20,41 @@ function runDemo(...args) {
 }
 
 test('the apps of the demo keep working when the master is killed', () => {
-  const { code, stdout, stderr } = runDemo('--seconds', '6', '--json');
+  const { code, stdout, stderr } = runDemo(['--seconds', '6', '--json']);
   assert.ok(stdout, stderr);
   const { ok, accounting, failover, reads } = JSON.parse(stdout);
   assert.ok(failover.masterChanged, stderr);
   assert.ok(accounting.acknowledged > 0, stdout);
   assert.equal(accounting.unsettled, 0, stdout);
-  // A helper repeats a write that the killed master has replicated, but not acknowledged.
-  assert.equal(accounting.twiceInFlightAtFault, accounting.twice, stdout);
-  // Replication is asynchronous, so writes that the killed master acknowledged may be lost.
-  assert.equal(accounting.lostAcknowledgedBeforeFault, accounting.lost, stdout);
+  assert.equal(accounting.twice, 0, stdout);
+  // Replication is asynchronous, so the last writes that the killed master acknowledged may be lost.
+  assert.equal(accounting.lostUnreplicated, accounting.lost, stdout);
   assert.deepEqual(reads, { failed: {}, unsettled: 0, wrongAnswers: 0 });
-  assert.equal(ok, accounting.lost + accounting.twice === 0, stdout);
-  assert.equal(code, ok ? 0 : 1);
+  assert.deepEqual({ ok, code }, { ok: true, code: 0 }, stdout);
 });
 
+for (const [defect, count] of [
+  ['drop', 'lost'],
+  ['repeat', 'twice']
+]) {
+  test(`the demo fails if a client ${defect}s a write long before the fault`, () => {
+    const { code, stdout, stderr } = runDemo(['--seconds', '4', '--json'], {
+      NODE_OPTIONS: `--require ${JSON.stringify(require.resolve('../support/faulty-rpush'))}`,
+      FAULTY_RPUSH: defect
+    });
+    assert.ok(stdout, stderr);
+    const { ok, accounting } = JSON.parse(stdout);
+    const harm = { lost: accounting.lost - accounting.lostUnreplicated, twice: accounting.twice };
+    assert.deepEqual(harm, { lost: 0, twice: 0, [count]: 1 }, stdout);
+    assert.deepEqual({ ok, code }, { ok: false, code: 1 });
+  });
+}
+
 test('--compare shows both clients side by side in 80 columns', LONG, () => {
-  const { code, stdout, stderr } = runDemo('--compare', '--seconds', '8');
-  // The master may be stopped between the reply to a write and its replication, in either order.
-  const [, lost, twice] = /^acknowledged writes lost +(\d+) .*\nexecuted twice +(\d+) /m.exec(stdout) ?? [];
-  assert.equal(code, lost === '0' && twice === '0' ? 0 : 1, stdout + stderr);
+  const { code, stdout, stderr } = runDemo(['--compare', '--seconds', '8']);
+  assert.equal(code, 0, stdout + stderr);
+  assert.match(stdout, /^executed twice +0 /m);
+  assert.match(stdout, /^rejected, but may have run +\d+ +0$/m);
   assert.match(stdout, /^all apps write again after +[\d.]+ m?s +never$/m);
   assert.match(stdout, /^commands without a reply +0 +[1-9][\d,]*$/m);
   const wide = stdout.split('\n').filter((line) => line.length > 80 && !/^Starting|^building/.test(line));

@@ -1,6 +1,6 @@
 'use strict';
 
-const { clientName, duration, number, painterFor, table } = require('./format');
+const { clientName, duration, number, painterFor, table, unreplicatedNote } = require('./format');
 const { cellsOf } = require('./frame');
 
 /** @typedef {import('../run').Outcome} Outcome */
@@ -43,11 +43,15 @@ function comparison(outcomes, stream) {
     ['commands without a reply', ({ accounting, reads }) => number(accounting.unsettled + reads.unsettled)],
     ['acknowledged writes lost', ({ accounting }) => number(accounting.lost)],
     ['executed twice', ({ accounting }) => number(accounting.twice)],
+    ['rejected, but may have run', ({ accounting }) => number(accounting.maybe)],
     ['call counters off by', ({ counterError }) => number(counterError)]
   ];
   const rows = questions.map(([text, answer]) => [text, ...outcomes.map(answer)]);
   const [head, first, ...rest] = table([['', ...CLIENTS], ...rows], ROWS);
-  stream.write(['', paint('dim', head), paint('bold', first), ...rest, ''].join('\n'));
+  const notes = outcomes.flatMap(({ client, accounting: { lostUnreplicated } }) =>
+    lostUnreplicated > 0 ? ['', `Lost with ${clientName(client)}:`, unreplicatedNote(lostUnreplicated)] : []
+  );
+  stream.write(['', paint('dim', head), paint('bold', first), ...rest, ...notes, ''].join('\n'));
 }
 
 module.exports = { comparison, heading, secondLine };

@@ -28,6 +28,10 @@ const table = (rows, widths) =>
     cells.map((cell, i) => (i ? cell.padStart(widths[i]) : cell.padEnd(widths[i]))).join('')
   );
 
+/** @param {number} count of the lost writes that no client can save @returns {string} one line */
+const unreplicatedNote = (count) =>
+  `The failed master acknowledged ${number(count)} ${count === 1 ? 'write' : 'writes'} before its replicas had a copy.`;
+
 const CODES = { bold: 1, dim: 2, red: 31, green: 32 };
 
 /**
@@ -37,4 +41,4 @@ const CODES = { bold: 1, dim: 2, red: 31, green: 32 };
 const painterFor = (stream) => (style, text) =>
   stream.isTTY && !process.env.NO_COLOR ? `\u001b[${CODES[style]}m${text}\u001b[0m` : text;
 
-module.exports = { clientName, duration, milliseconds, number, painterFor, table, title };
+module.exports = { clientName, duration, milliseconds, number, painterFor, table, title, unreplicatedNote };

@@ -14,6 +14,7 @@ const TIMEOUT_MS = 1500;
  * @property {RedisServer} node
  * @property {number} at when the new role was first seen, on the clock of `performance.now()`
  * @property {'master' | 'slave'} role the new one
+ * @property {number} notBefore the node still had the old role at this time, on the same clock
  * @property {number} length of the list when the node was last seen in the old one
  */
 
@@ -39,7 +40,7 @@ class PromotionWatch {
 
   /** @param {RedisServer} node */
   async #follow(node) {
-    /** @type {{role: string, length: number} | undefined} */
+    /** @type {Awaited<ReturnType<typeof look>> | undefined} */
     let last;
     while (this.running) {
       const client = await connectResp({ ...node.connection, timeout: TIMEOUT_MS }).catch(() => undefined);
@@ -48,7 +49,13 @@ class PromotionWatch {
         if (seen) this.replies.push({ node, at: performance.now() });
         if (seen && last && seen.role !== last.role) {
           const role = /** @type {'master' | 'slave'} */ (seen.role);
-          this.turns.push({ node, at: performance.now(), role, length: last.length });
+          this.turns.push({
+            node,
+            at: performance.now(),
+            notBefore: last.askedAt,
+            role,
+            length: last.length
+          });
         }
         last = seen ?? last;
         await sleep(INTERVAL_MS);
@@ -88,10 +95,11 @@ class PromotionWatch {
 
 /** @param {import('../servers/resp-client').RespClient} client */
 async function look(client) {
+  const askedAt = performance.now();
   const replies = [client.command('MULTI'), client.command('ROLE'), client.command('LLEN', 'log')];
   for (const reply of replies) reply.catch(() => {});
   const [[role], length] = await client.command('EXEC');
-  return { role: String(role), length: Number(length) };
+  return { role: String(role), length: Number(length), askedAt };
 }
 
 exports.PromotionWatch = PromotionWatch;
