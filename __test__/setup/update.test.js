@@ -144,12 +144,85 @@ describe('setup --update and a folder that it would misread', () => {
   }
 });
 
-it("setup --update keeps the operator's own configuration files", async () => {
-  const { cwd, read, setup } = folderOf(COMMITS.at(-1));
-  const dropIn = '[Service]\nLimitNOFILE=100000\n';
-  fs.writeFileSync(path.join(cwd, HOSTS[0], 'override.conf'), dropIn);
+describe('setup and the bytes of a file', () => {
+  const BINARY = Buffer.from([0x30, 0x82, 0x02, 0x0d, 0x0a, 0xff]);
+  const bytesOf = ({ cwd }, name) => fs.readFileSync(path.join(cwd, name));
+  function write({ cwd }, name, bytes) {
+    fs.mkdirSync(path.dirname(path.join(cwd, name)), { recursive: true });
+    fs.writeFileSync(path.join(cwd, name), bytes);
+  }
 
-  assert.deepEqual([(await setup('--update')).code, read(`${HOSTS[0]}/override.conf`)], [0, dropIn]);
+  it("keeps the operator's own files", async () => {
+    const folder = folderOf(COMMITS.at(-1));
+    const own = {
+      'backup.key': BINARY,
+      'notes.yaml': fromWindows('a: b\n'),
+      'staging.env': fromWindows('A=b\n'),
+      'old-proxies': fromWindows('a\n'),
+      'saved/redis.conf': 'SLAVEOF  a 1\n',
+      'saved.crt/ca.crt': fromWindows('a\n'),
+      'servers.sh.new': 'a draft\n',
+      [`${HOSTS[0]}/override.conf`]: fromWindows('[Service]\nLimitNOFILE=100000\n'),
+      [`${HOSTS[0]}/redis/redis.conf.new`]: 'a draft\n',
+      [`${HOSTS[0]}/redis/tls/other.crt`]: BINARY
+    };
+    for (const [name, bytes] of Object.entries(own)) write(folder, name, bytes);
+    fs.symlinkSync('missing', path.join(folder.cwd, 'link.key'));
+
+    assert.equal((await folder.setup('--update')).code, 0);
+    for (const [name, bytes] of Object.entries(own))
+      assert.deepEqual(bytesOf(folder, name), Buffer.from(bytes), name);
+  });
+
+  for (const commit of COMMITS) {
+    const options = commit === COMMITS.at(-1) ? {} : LONG;
+    it(`converts the line ends of the deployment's files: ${commit.slice(0, 7)}`, options, async () => {
+      const folder = folderOf(commit);
+      for (const name of ['proxies', 'plain.env', 'tls.env', `${HOSTS[0]}/revisions`])
+        write(folder, name, '# a\n');
+      assert.equal((await folder.setup('--update')).code, 0);
+      const before = folder.contents();
+      folder.edit(/^(?!\.gitignore)/, fromWindows);
+
+      assert.equal((await folder.setup('--update')).code, 0);
+      assert.deepEqual(folder.contents(), before);
+    });
+  }
+
+  it('keeps a key of the deployment that is not text', async () => {
+    const folder = folderOf(COMMITS.at(-1));
+    write(folder, 'ca.key', BINARY);
+    assert.deepEqual([(await folder.setup('--update')).code, bytesOf(folder, 'ca.key')], [0, BINARY]);
+  });
+
+  it('keeps characters in any encoding when it edits a file', async () => {
+    const folder = folderOf(COMMITS.at(-1));
+    const lines = Buffer.concat([Buffer.from('# Zürich\n', 'latin1'), Buffer.from('syslog-ident voilà💀\n')]);
+    const names = [`${HOSTS[0]}/redis/redis.conf`, `${HOSTS[0]}/compose.yaml`, 'app.env'];
+    for (const name of names)
+      write(folder, name, Buffer.concat([lines, Buffer.from(folder.read(name).replaceAll('\n', '\r\n'))]));
+
+    assert.equal((await folder.setup('--update')).code, 0);
+    for (const name of names) {
+      assert.deepEqual(bytesOf(folder, name).subarray(0, lines.length), lines, name);
+      assert.doesNotMatch(folder.read(name), /\r/);
+    }
+  });
+
+  it('names a file that it has to edit but that is not text, and continues once it is', async () => {
+    const folder = folderOf(COMMITS.at(-1));
+    const variables = folder.read('app.env');
+    const utf16 = Buffer.from(fromWindows(variables), 'utf16le');
+    write(folder, 'tls.env', utf16);
+
+    const { code, text } = await folder.setup('--replace', HOSTS[1], '127.0.0.44');
+    assert.match(text, /tls\.env .*UTF-8/);
+    assert.deepEqual([code, bytesOf(folder, 'tls.env')], [2, utf16]);
+
+    write(folder, 'tls.env', variables);
+    assert.equal((await folder.setup('--replace', HOSTS[1], '127.0.0.44')).code, 0);
+    for (const name of ['app.env', 'tls.env']) assert.match(folder.read(name), /127\.0\.0\.44:/);
+  });
 });
 
 it('setup --update reads and changes the last of repeated directives', async () => {

@@ -10,6 +10,7 @@ const { toText } = require('../shared/address');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { TLS_ABOVE } = require('../facts/migration-progress');
 const { acceptedPassword, normalizeConf, wordsOf } = require('./redis-conf');
+const { decode, encode, isText } = require('./text-encoding');
 
 /** @typedef {import('../shared/types').Address} Address */
 /** @typedef {Record<string, string>} Files file contents by path */
@@ -83,8 +84,14 @@ function writeFiles(files, folder = '.') {
   for (const [name, text] of Object.entries(files)) {
     const file = path.join(folder, name);
     fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-    fs.writeFileSync(`${file}.new`, text, { mode: name.endsWith('.sh') ? 0o700 : 0o600 });
-    fs.renameSync(`${file}.new`, file);
+    // A fixed name, such as redis.conf.new, could be that of an operator's file.
+    const temporary = `${file}.${randomBytes(6).toString('hex')}.new`;
+    try {
+      fs.writeFileSync(temporary, encode(text), { mode: name.endsWith('.sh') ? 0o700 : 0o600 });
+      fs.renameSync(temporary, file);
+    } finally {
+      fs.rmSync(temporary, { force: true });
+    }
   }
 }
 
@@ -93,20 +100,36 @@ function writeFiles(files, folder = '.') {
  * @returns {string} as `setup` would write it, for example without a byte-order mark and with LF line ends
  */
 function readFile(name) {
-  const text = fs
-    .readFileSync(name, 'utf8')
+  const text = decode(fs.readFileSync(name))
     .replace(/^\uFEFF/, '')
     .replaceAll('\r\n', '\n');
   return ['redis.conf', 'sentinel.conf'].includes(path.basename(name)) ? normalizeConf(text) : text;
 }
 
 /**
- * Rewrites a file of the current folder, if it exists.
+ * Rewrites a file of the current folder, if it exists. Throws if it is not text.
  * @param {string} name
  * @param {(text: string) => string} change
  */
 function editFile(name, change) {
-  if (fs.existsSync(name)) writeFiles({ [name]: change(readFile(name)) });
+  if (!fs.existsSync(name)) return;
+  if (!isText(fs.readFileSync(name))) {
+    throw new CommandLineError(
+      `${name} cannot be edited, because it is binary or in UTF-16. Save it as text in UTF-8, and run this command again.`
+    );
+  }
+  writeFiles({ [name]: change(readFile(name)) });
+}
+
+/**
+ * Rewrites a file as `readFile` returns it. A file that is missing, is not text, or has that form already is left alone.
+ * @param {string} name
+ */
+function normalizeFile(name) {
+  if (!fs.existsSync(name)) return;
+  const bytes = fs.readFileSync(name);
+  const text = readFile(name);
+  if (isText(bytes) && text !== decode(bytes)) writeFiles({ [name]: text });
 }
 
 /**
@@ -320,6 +343,7 @@ exports.ROTATION_FILE = ROTATION_FILE;
 exports.confPath = confPath;
 exports.editFile = editFile;
 exports.lineValue = lineValue;
+exports.normalizeFile = normalizeFile;
 exports.readFile = readFile;
 exports.setLines = setLines;
 exports.writeFiles = writeFiles;

@@ -12,6 +12,7 @@ const {
   confPath,
   editFile,
   lineValue,
+  normalizeFile,
   readFile,
   setLines,
   writeFiles
@@ -29,6 +30,18 @@ const { template, withPasswords } = require('./template');
 
 /** The contents of the marker file while a new CA has not been installed. */
 const NEW_CA = 'new CA\n';
+
+/** The deployment's files that an update does not regenerate. Files that the operator has added are never changed. */
+const KEPT_FILES = ['app.env', 'operator.env', 'plain.env', 'tls.env', 'ca.crt', 'ca.key', 'proxies'];
+const KEPT_SERVER_FILES = [
+  'compose.yaml',
+  'revisions',
+  ...['redis', 'sentinel'].flatMap((kind) => [
+    `${kind}/${kind}.conf`,
+    `${kind}/tls/redis.crt`,
+    `${kind}/tls/redis.key`
+  ])
+];
 
 /**
  * @template T
@@ -110,12 +123,13 @@ function addSyncDelay({ servers }) {
   }
 }
 
-/** The scripts and Redis do not accept all that `readFile` does, such as the CRLF line ends of Windows. */
-function normalizeFiles() {
-  for (const name of fs.readdirSync('.', { recursive: true, encoding: 'utf8' })) {
-    const isOwn = /(?:\.(?:conf|crt|env|key|yaml)|\b(?:proxies|revisions))$/.test(name);
-    if (isOwn && fs.readFileSync(name, 'utf8') !== readFile(name)) editFile(name, (text) => text);
-  }
+/**
+ * The scripts and Redis do not accept all that `readFile` does, such as the CRLF line ends of Windows.
+ * @param {DeploymentFolder} folder
+ */
+function normalizeFiles({ servers }) {
+  const ofServers = servers.flatMap(({ folder }) => KEPT_SERVER_FILES.map((name) => `${folder}/${name}`));
+  for (const name of [...KEPT_FILES, ...ofServers]) normalizeFile(name);
 }
 
 /** @param {ReturnType<typeof addRestartDelay>} undelayed */
@@ -141,7 +155,7 @@ function reportRestartDelay(undelayed) {
  */
 const refresh = () =>
   withDeployment(async (deployment) => {
-    normalizeFiles();
+    normalizeFiles(deployment.folder);
     regenerateFiles(deployment.folder);
     addSyncDelay(deployment.folder);
     const undelayed = addRestartDelay(deployment.folder.servers);
@@ -198,7 +212,8 @@ async function renew() {
   if (!fs.existsSync('ca.key')) {
     // Everybody has to trust the new CA before a server presents a certificate from it.
     const ca = createCa();
-    writeFiles({ 'ca.crt': ca.crt + readFile('ca.crt'), 'ca.key': ca.key, [INSTALL_PENDING_FILE]: NEW_CA });
+    editFile('ca.crt', (earlierCas) => ca.crt + earlierCas);
+    writeFiles({ 'ca.key': ca.key, [INSTALL_PENDING_FILE]: NEW_CA });
     folder.addRevision('new CA');
     await refresh();
     return (
