@@ -191,6 +191,12 @@ describe('swap --vendor and container images', () => {
     for (const name of foreign) assert.equal(swapped[name], files[name], name);
   });
 
+  it('keeps a file that has the name of a Dockerfile, but is not text', async () => {
+    const archive = `Dockerfile\0\0\0\n${original(PLAIN).join('\n')}\n\0\0\0`;
+    const { swapped } = await swapAndUndo({ 'Dockerfile.tar': archive });
+    assert.equal(swapped['Dockerfile.tar'], archive);
+  });
+
   it('reports the Dockerfile of a monorepo without changing it', async () => {
     const files = { Dockerfile: [...START, 'COPY apps/inbound/package*.json ./', 'RUN npm ci'].join('\n') };
     const { output, swapped } = await swapAndUndo(files, 'apps/inbound');

@@ -19,14 +19,15 @@ const MAX_PARENT_LEVELS = 3;
 /**
  * @param {string} dir
  * @param {string[]} names
- * @returns {BuildFile[]} the files that exist; a link and its target count as one
+ * @returns {BuildFile[]} the text files that exist; a link and its target count as one
  */
 function readFiles(dir, names) {
   const existing = names.filter((name) => fs.existsSync(path.join(dir, name)));
   const byRealPath = new Map(existing.map((name) => [fs.realpathSync(path.join(dir, name)), name]));
-  return [...byRealPath.values()].map((name) => {
+  return [...byRealPath.values()].flatMap((name) => {
     const file = path.join(dir, name);
-    return { name, file, text: fs.readFileSync(file, ENCODING) };
+    const text = fs.readFileSync(file, ENCODING);
+    return text.includes('\0') ? [] : { name, file, text };
   });
 }
 
