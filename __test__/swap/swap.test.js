@@ -89,6 +89,27 @@ describe('redis-native swap', () => {
     assert.equal(manifestOf(dir), text.slice(0, at) + ALIAS + text.slice(at + '^0.8.18'.length));
   });
 
+  it('recommends --unhandled-rejections=warn for the apps that a fault of Redis can end', async () => {
+    const advised = [];
+    for (const name of [
+      'sbc-inbound',
+      'sbc-outbound',
+      'sbc-sip-sidecar',
+      'jambonz-feature-server',
+      undefined
+    ]) {
+      const dir = makeApp(`flag-${name}`, JSON.stringify({ name, dependencies: { [HELPERS]: '^0.8.18' } }));
+      const { stdout } = await runCommand(['swap', dir, '--yes']);
+      if (/--unhandled-rejections=warn to .*NODE_OPTIONS.*#keep-the-sbcs-running/.test(inOneLine(stdout)))
+        advised.push(name);
+    }
+    assert.deepEqual(advised, ['sbc-inbound', 'sbc-outbound', 'sbc-sip-sidecar']);
+
+    const undone = await runCommand(['swap', path.join(home, 'flag-sbc-inbound'), '--undo', '--yes']);
+    assert.match(undone.stdout, /Now run/);
+    assert.doesNotMatch(undone.stdout, /NODE_OPTIONS/);
+  });
+
   it('writes nothing with --dry-run, or without a terminal and --yes', async () => {
     const text = JSON.stringify({ dependencies: { [HELPERS]: '^0.8.18' } });
     const dir = makeApp('unasked', text);

@@ -2,6 +2,7 @@
 
 const { isUtf8 } = require('node:buffer');
 const path = require('node:path');
+const { DOCS } = require('../shared/docs');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { confirmed } = require('../terminal/ask');
 const { say, sayAsIs } = require('../terminal/say');
@@ -53,6 +54,13 @@ const NO_TLS_WITH_SENTINELS =
   "There, first run ./servers.sh proxy for the app's host, " +
   "and replace the app's Redis variables with JAMBONES_REDIS_HOST=127.0.0.1 and JAMBONES_REDIS_PORT=6390.";
 
+/** The apps that do not handle every rejection that a fault of Redis can cause, by the name in their package.json. */
+const APPS_WITH_UNHANDLED_REJECTIONS = ['sbc-inbound', 'sbc-outbound', 'sbc-sip-sidecar'];
+
+const KEEP_RUNNING =
+  "Add --unhandled-rejections=warn to this app's NODE_OPTIONS, or a fault of Redis can end it, with any client: " +
+  `${DOCS}/production.md#keep-the-sbcs-running`;
+
 /**
  * Reports versions that are pinned for the whole tree. These were written by hand, so they are not changed.
  * @param {string} dir
@@ -80,8 +88,9 @@ function printPins(dir, pins, { undo, spec, vendor }) {
  */
 function printNextSteps(dir, undo) {
   const { lockFile, install } = packageManager(dir);
+  const { manifest } = readManifest(dir);
   // This package's version satisfies the helpers' range, so a plain `npm install` would keep it.
-  const [{ range }] = helperDependencies(readManifest(dir).manifest);
+  const [{ range }] = helperDependencies(manifest);
   const named = undo && install === 'npm install' ? ` "${HELPERS}@${range}"` : '';
   say(`Now run: ${install}${named}`);
   if (lockFile)
@@ -89,7 +98,10 @@ function printNextSteps(dir, undo) {
       `This updates ${path.relative(dir, lockFile)}. ` +
         'Commit it together with package.json, or npm ci and other frozen installs will fail.'
     );
-  if (!undo) say('Then verify the installation with: node_modules/.bin/redis-native swap');
+  if (undo) return;
+
+  say('Then verify the installation with: node_modules/.bin/redis-native swap');
+  if (APPS_WITH_UNHANDLED_REJECTIONS.includes(manifest.name)) say(KEEP_RUNNING);
 }
 
 /**
