@@ -85,8 +85,11 @@ export type Notice =
   | { kind: 'reconnecting'; delay: number }
   /** Requests the delay before the next attempt. JavaScript responds with `retryIn`. */
   | { kind: 'retry'; failures: number; sentinels?: boolean }
-  | { kind: 'error'; code: string; message: string; node?: Address }
-  | { kind: 'warning'; code: WarningCode; message: string }
+  /** `isLoginRejected`: the node, or one of the Sentinels, has rejected the credentials or requires some. */
+  | { kind: 'error'; code: string; message: string; node?: Address; isLoginRejected: boolean }
+  | { kind: 'warning'; code: WarningCode; message: string; hasLeftSilentMaster?: undefined }
+  /** After `socketTimeout`, the connection has moved to another master at the same address. */
+  | { kind: 'warning'; code: 'REDIS_MASTER_MOVED'; message: string; hasLeftSilentMaster: true }
   | { kind: 'failover'; failover: FailoverReport }
   /** Requests the reachable address for an announced one. JavaScript responds with `translate`. */
   | { kind: 'translate'; node: Address }

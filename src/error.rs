@@ -19,6 +19,8 @@ struct Inner {
     kind: Kind,
     message: String,
     node: Option<Address>,
+    option: Option<&'static str>,
+    is_login_rejected: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -72,7 +74,8 @@ impl Kind {
 
 impl Error {
     fn new(kind: Kind, message: impl Into<String>) -> Self {
-        Self(Box::new(Inner { kind, message: message.into(), node: None }))
+        let message = message.into();
+        Self(Box::new(Inner { kind, message, node: None, option: None, is_login_rejected: false }))
     }
 
     /// An error of the operating system during `what`.
@@ -173,6 +176,13 @@ impl Error {
         Self::new(Kind::Configuration, message)
     }
 
+    /// An invalid value of this option.
+    pub fn invalid_option(option: &'static str, message: impl Into<String>) -> Self {
+        let mut error = Self::configuration(message);
+        error.0.option = Some(option);
+        error
+    }
+
     /// A bug in this package.
     pub fn internal(what: impl fmt::Display) -> Self {
         Self::new(Kind::Internal, format!("internal error, please report it: {what}"))
@@ -182,12 +192,12 @@ impl Error {
     pub fn from_reply(text: &str) -> Self {
         let code = text.split(' ').next().unwrap_or_default();
         let kind = match code {
-            "NOAUTH" | "WRONGPASS" | "NOPERM" => Kind::Auth,
+            "NOAUTH" | "WRONGPASS" => return Self::auth(text),
+            "NOPERM" => Kind::Auth,
             "LOADING" => Kind::Loading,
             // Before Redis 6, the error for a wrong or needless password is a plain ERR.
-            _ if text.starts_with("ERR invalid password") || Self::is_needless_login(text) => {
-                Kind::Auth
-            }
+            _ if text.starts_with("ERR invalid password") => return Self::auth(text),
+            _ if Self::is_needless_login(text) => Kind::Auth,
             _ => Kind::Server,
         };
         Self::new(kind, text)
@@ -210,7 +220,7 @@ impl Error {
 
     /// Rejected credentials. The message must not contain them.
     pub fn auth(message: impl Into<String>) -> Self {
-        Self::new(Kind::Auth, message)
+        Self::new(Kind::Auth, message).with_login_rejected(true)
     }
 
     /// True if this is the reply to `AUTH` of a server without a password, in the wording before or since Redis 6.
@@ -309,6 +319,23 @@ impl Error {
     /// True if another attempt with the same credentials cannot succeed.
     pub fn is_auth(&self) -> bool {
         self.0.kind == Kind::Auth
+    }
+
+    /// True if a server has rejected the credentials, or requires some. For an error about all Sentinels, one is enough.
+    pub fn is_login_rejected(&self) -> bool {
+        self.0.is_login_rejected
+    }
+
+    /// The option whose value is invalid.
+    pub fn option(&self) -> Option<&'static str> {
+        self.0.option
+    }
+
+    /// Sets what [`Error::is_login_rejected`] returns.
+    #[must_use]
+    pub fn with_login_rejected(mut self, is_rejected: bool) -> Self {
+        self.0.is_login_rejected = is_rejected;
+        self
     }
 
     /// Adds a probable cause to the message.

@@ -8,6 +8,8 @@ const path = require('node:path');
  * with the name of the setting instead of retrying a wrong address forever.
  */
 class ConfigurationError extends Error {
+  #explanation;
+
   /**
    * @param {string} variable name of the environment variable that is missing or malformed
    * @param {string} explanation the value, what is expected, and what to do; without secrets
@@ -18,6 +20,15 @@ class ConfigurationError extends Error {
     this.name = 'ConfigurationError';
     this.code = 'ERR_REDIS_CONFIGURATION';
     this.variable = variable;
+    this.#explanation = explanation;
+  }
+
+  /**
+   * @param {ConfigurationError} error
+   * @returns {string} what its message says about the setting
+   */
+  static explanationOf(error) {
+    return error.#explanation;
   }
 }
 

@@ -2,10 +2,10 @@
 
 use super::event_loop::LoopReader;
 use super::exchange::Exchange;
-use super::invalid;
 use super::objects;
 use super::options::{NativeAddress, NativeLogin, NativeOptions};
 use super::runtime;
+use super::{invalid, invalid_with};
 use crate::address::Address;
 use crate::client::Input;
 use crate::config::Config;
@@ -40,6 +40,7 @@ impl NativeClient {
     /// counts its possibly lost writes there.
     #[napi(constructor, catch_unwind)]
     pub fn new(
+        env: Env,
         options: NativeOptions,
         arena: Uint8Array,
         table: Uint32Array,
@@ -48,13 +49,17 @@ impl NativeClient {
         main: Option<&NativeClient>,
     ) -> Result<Self> {
         let asks_for_translations = options.nat_function;
-        let mut config = Config::try_from(options).map_err(|error| invalid(error.message()))?;
+        let mut config = Config::try_from(options).map_err(|error| match error.option() {
+            Some(option) => invalid_with(env, error.message(), "option", option),
+            None => invalid(error.message()),
+        })?;
         if let Some(main) = main {
             config.use_tls_of(&main.config);
         }
 
-        let runtime =
-            runtime::handle().map_err(|error| invalid(&format!("no runtime: {error}")))?;
+        let runtime = runtime::handle().map_err(|error| {
+            invalid_with(env, &format!("no runtime: {error}"), "threadFailure", &error.to_string())
+        })?;
         let has_own_tls = main.is_none() && config.tls_contexts().next().is_some();
         let certificates = has_own_tls.then(|| Box::pin(watch_certificates(config.clone())));
         let (session, task) = {

@@ -26,3 +26,15 @@ mod uv;
 fn invalid(message: &str) -> napi::Error {
     napi::Error::new(napi::Status::InvalidArg, message)
 }
+
+/// Like [`invalid`], with a property that JavaScript reads instead of the message.
+fn invalid_with(env: napi::Env, message: &str, property: &str, value: &str) -> napi::Error {
+    use napi::JsValue;
+    let create = || {
+        let mut error = env.create_error(invalid(message))?;
+        error.set("code", "InvalidArg")?;
+        error.set(property, value)?;
+        Ok(napi::Error::from(error.to_unknown()))
+    };
+    create().unwrap_or_else(|failure| failure)
+}

@@ -23,6 +23,8 @@ pub enum Notice {
     Error(Error),
     /// A warning for operators: a stable code and a message.
     Warning(&'static str, String),
+    /// A warning that the client has left a silent server for another master at the same address.
+    SilentMasterMoved(String),
     /// A failover is over.
     Failover(Box<FailoverReport>),
     /// Asks the application to translate an announced address.
@@ -77,12 +79,9 @@ impl Notice {
 
     /// The warning for a client that leaves a silent server for another master at the same address.
     pub fn silent_master_moved(server: &Address) -> Self {
-        Self::Warning(
-            "REDIS_MASTER_MOVED",
-            format!(
-                "{server} has not replied within socketTimeout; its address now leads to another master, which is used"
-            ),
-        )
+        Self::SilentMasterMoved(format!(
+            "{server} has not replied within socketTimeout; its address now leads to another master, which is used"
+        ))
     }
 
     /// The warning for a Sentinel that is used as a data node. It is not an error, because some clients query a

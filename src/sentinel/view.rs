@@ -452,12 +452,14 @@ impl View {
     /// The error when no Sentinel is reachable.
     pub fn why_unreachable(&self) -> Error {
         let downtime = self.sentinels.values().filter_map(|sentinel| sentinel.downtime.as_ref());
+        let is_login_rejected = downtime.clone().any(|downtime| downtime.error.is_login_rejected());
         let reasons: Vec<String> = downtime.map(|downtime| downtime.error.to_string()).collect();
         if reasons.is_empty() {
             return Error::sentinels_unreachable("no Sentinel has answered yet");
         }
         let reasons = reasons.join("; ");
         Error::sentinels_unreachable(format!("no Sentinel can be reached: {reasons}"))
+            .with_login_rejected(is_login_rejected)
     }
 
     /// The address of a Sentinel.

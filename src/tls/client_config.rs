@@ -73,7 +73,12 @@ pub fn load(
             (builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity))), dates)
         }
         (None, None) => (builder.with_no_client_auth(), Vec::new()),
-        _ => return Err(Error::configuration("tls.cert and tls.key go together; one is missing")),
+        _ => {
+            return Err(Error::invalid_option(
+                "tls.cert",
+                "tls.cert and tls.key go together; one is missing",
+            ));
+        }
     };
 
     Ok(Loaded { config: Arc::new(config), verifier, trusted, client_dates })
@@ -100,7 +105,7 @@ fn provider(
     } else {
         return Ok(provider);
     };
-    Err(unusable("tls", why))
+    Err(Error::configuration(format!("tls: {why}")))
 }
 
 /// The issuers of a certificate without the root, which a server must have itself.
@@ -144,15 +149,15 @@ fn client_identity(
             "tls.cert",
             "the chain is in the wrong order: the certificate that belongs to tls.key comes first",
         )),
-        None => Err(unusable(
-            "tls.cert with tls.key",
-            "no pair: the key does not match the certificate",
+        None => Err(Error::invalid_option(
+            "tls.cert",
+            "tls.cert with tls.key: no pair: the key does not match the certificate",
         )),
     }
 }
 
-fn unusable(option: &str, why: &str) -> Error {
-    Error::configuration(format!("{option}: {why}"))
+fn unusable(option: &'static str, why: &str) -> Error {
+    Error::invalid_option(option, format!("{option}: {why}"))
 }
 
 /// A client key that rustls cannot sign with.

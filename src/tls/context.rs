@@ -265,10 +265,11 @@ fn without_zone(host: &str) -> &str {
     host.split_once('%').map_or(host, |(ip, _)| ip)
 }
 
-fn read_file(file: Option<&PathBuf>, option: &str) -> Result<Option<Vec<u8>>, Error> {
+fn read_file(file: Option<&PathBuf>, option: &'static str) -> Result<Option<Vec<u8>>, Error> {
     let Some(file) = file else { return Ok(None) };
-    let contents = std::fs::read(file)
-        .map_err(|error| Error::configuration(format!("{option}: {}: {error}", file.display())))?;
+    let contents = std::fs::read(file).map_err(|error| {
+        Error::invalid_option(option, format!("{option}: {}: {error}", file.display()))
+    })?;
     Ok(Some(contents))
 }
 

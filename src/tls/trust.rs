@@ -52,7 +52,7 @@ pub fn check_complete(file: &[u8]) -> Result<(), Error> {
 }
 
 fn unusable(why: &str) -> Error {
-    Error::configuration(format!("tls.ca: {why}"))
+    Error::invalid_option("tls.ca", format!("tls.ca: {why}"))
 }
 
 /// OpenSSL 3.0 needs more time to decode a chain than rustls for the rest of a handshake, and hundreds of clients of a

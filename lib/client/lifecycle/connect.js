@@ -8,22 +8,19 @@ const { closedError } = require('../../errors');
 
 const EVENTS = ['connecting', 'ready', 'reconnecting', 'end'];
 
-/** The messages of `Credentials::rejected` in `src/login/mod.rs`. */
-const LOGIN_REJECTED = /WRONGPASS|NOAUTH|ERR invalid password|rejected the login/;
-
 /**
  * Returns whether an attempt may have failed only because the Sentinels are slow, or are still starting.
  * @param {Error & {code?: string}} error
+ * @param {boolean} isLoginRejected
  */
-const awaitsSentinels = ({ code, message }) =>
-  code === 'ERR_REDIS_MASTER_UNKNOWN' ||
-  (code === 'ERR_REDIS_SENTINELS_UNREACHABLE' && !LOGIN_REJECTED.test(message));
+const awaitsSentinels = ({ code }, isLoginRejected) =>
+  code === 'ERR_REDIS_MASTER_UNKNOWN' || (code === 'ERR_REDIS_SENTINELS_UNREACHABLE' && !isLoginRejected);
 
 /**
  * Resolves when the client is ready, and rejects if its next connection attempt fails. While no Sentinel
  * reports a master, further attempts count until `connectTimeout` has passed.
  * @param {import('node:events').EventEmitter} client
- * @param {Pick<import('./lifecycle').Lifecycle, 'status' | 'isConnected' | 'lastError'>} state
+ * @param {Pick<import('./lifecycle').Lifecycle, 'status' | 'isConnected' | 'lastError' | 'isLoginRejected'>} state
  * @param {number | undefined} connectTimeout
  * @returns {Promise<void>}
  */
@@ -52,7 +49,7 @@ function waitUntilReady(client, state, connectTimeout) {
     };
     const onFailure = () => {
       const remaining = end - performance.now();
-      if (remaining <= 0 || !awaitsSentinels(currentError())) return settle();
+      if (remaining <= 0 || !awaitsSentinels(currentError(), state.isLoginRejected)) return settle();
       clearTimeout(timer);
       timer = setTimeout(onTimeout, Math.min(remaining, MAX_TIMER_MS)).unref();
     };

@@ -56,6 +56,7 @@ class Lifecycle {
   #node = '';
   /** @type {Error | undefined} */
   #lastError;
+  #isLoginRejected = false;
   /** @type {import('../../..').FailoverReport | undefined} */
   #lastFailover;
 
@@ -107,6 +108,11 @@ class Lifecycle {
   /** The error of the last failed connection attempt. */
   get lastError() {
     return this.#lastError;
+  }
+
+  /** A server has rejected the credentials in the last failed connection attempt. */
+  get isLoginRejected() {
+    return this.#isLoginRejected;
   }
 
   get lastFailover() {
@@ -179,8 +185,10 @@ class Lifecycle {
     this.#metrics.notice(notice);
     if (notice.kind === 'disconnected') this.#isConnectionLost = true;
     else if (notice.kind === 'ready') this.#isConnectionLost = false;
-    else if (notice.kind === 'error')
+    else if (notice.kind === 'error') {
       this.#lastError = new ConnectionError(notice.message, notice.code, notice.node);
+      this.#isLoginRejected = notice.isLoginRejected;
+    }
 
     if (!this.#isClosing || this.#isHandledWhileClosing(notice)) this.#handle(notice);
     if (notice.kind === 'ready' && this.#options.monitor) void this.#startMonitoring();

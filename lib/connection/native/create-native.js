@@ -113,10 +113,10 @@ function createNative(options, batch, tape, main) {
   try {
     return new NativeClient(settings, arena, entries, tape, batch.number, main);
   } catch (error) {
-    const cause = /** @type {Error} */ (error);
-    const { message } = cause;
-    const [, refused] = /^no runtime: (.+)$/.exec(message) ?? [];
-    if (refused) throw loadError({ reason: 'threads', what: `its thread cannot start: ${refused}`, cause });
+    const cause = /** @type {Error & {option?: string, threadFailure?: string}} */ (error);
+    const { message, option, threadFailure } = cause;
+    if (threadFailure)
+      throw loadError({ reason: 'threads', what: `its thread cannot start: ${threadFailure}`, cause });
 
     // If a value has the wrong type, the message quotes it.
     const mistyped = /Failed to convert[\s\S]* on Native(?:Options|Login|Tls|Address|Nat)\.(\w+)$/.exec(
@@ -124,8 +124,8 @@ function createNative(options, batch, tape, main) {
     );
     if (mistyped) throw new ConfigurationError(`option ${mistyped[1]}`, 'has the wrong type');
 
-    const [pem] = /^tls\.\w+/.exec(message) ?? [];
-    if (pem) throw new ConfigurationError(`option ${pem}`, `cannot be used: ${message}`, { cause: error });
+    if (option)
+      throw new ConfigurationError(`option ${option}`, `cannot be used: ${message}`, { cause: error });
 
     // Other messages name the option, and never quote a secret.
     throw new ConfigurationError('option', message, { cause: error });

@@ -103,15 +103,15 @@ function withVariableErrors(create) {
   try {
     return create();
   } catch (error) {
-    const { variable, message } = /** @type {any} */ (error);
+    if (!(error instanceof ConfigurationError)) throw error;
+    const { variable } = error;
+    const explanation = ConfigurationError.explanationOf(error);
     if (Object.hasOwn(TUNING_VARIABLES, variable))
-      throw new ConfigurationError(TUNING_VARIABLES[variable], message.slice(variable.length + 1), {
-        cause: error
-      });
+      throw new ConfigurationError(TUNING_VARIABLES[variable], explanation, { cause: error });
     if (!Object.hasOwn(FILE_VARIABLES, variable)) throw error;
     throw new ConfigurationError(
       FILE_VARIABLES[variable],
-      `names a file whose content ${message.slice(variable.length + 1)}. Expected a certificate that ` +
+      `names a file whose content ${explanation}. Expected a certificate that ` +
         '"openssl x509 -text -in FILE" can read, or its key without a passphrase. Replace the file, or unset the variable.',
       { cause: error }
     );
