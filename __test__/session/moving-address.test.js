@@ -7,6 +7,8 @@
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { stateOf } = require('../../lib/client/handle');
+const { IDEMPOTENT } = require('../../lib/commands/delivery');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientFor, clientGroup, proxiesFor, redisFor } = require('../support/fixtures');
@@ -101,6 +103,13 @@ describe('when the master behind one address hangs', { concurrency: true }, () =
     return { client, master, successor, proxy };
   }
 
+  /** Returns an array that collects the warnings of a move. */
+  function movesOf(client) {
+    const moves = [];
+    client.on('warning', (warning) => warning.code === 'REDIS_MASTER_MOVED' && moves.push(warning));
+    return moves;
+  }
+
   /** The second check begins only after the first has left the connection in place. */
   function twoChecks(proxy) {
     const before = proxy.accepted;
@@ -123,6 +132,7 @@ describe('when the master behind one address hangs', { concurrency: true }, () =
       const [master, successor] = await Promise.all([redisFor(t), redisFor(t)]);
       const [proxy] = (await proxiesFor(t, [master])).proxies;
       const { client } = clientFor(t, { host: proxy.host, port: proxy.port, socketTimeout: TIMEOUT_MS });
+      const moves = movesOf(client);
       // A blocking command prefers an auxiliary connection that is idle.
       if (blocked === 'auxiliary')
         await Promise.all([client.blpop('jobs', 0), client.rpush('jobs', 'first')]);
@@ -135,8 +145,33 @@ describe('when the master behind one address hangs', { concurrency: true }, () =
       await client.rpush('jobs', 'job');
       await pollUntil(async () => (await successor.cli('LLEN', 'jobs')) === 0);
       assert.deepEqual(await popped, ['jobs', 'job']);
+      assert.equal(moves.length, 1);
     });
   }
+
+  it('each move is reported once, although two connections wait for a reply', async (t) => {
+    const masters = await Promise.all([redisFor(t), redisFor(t), redisFor(t)]);
+    await Promise.all(masters.map((master, i) => master.cli('SET', 'k', String(i))));
+    const [proxy] = (await proxiesFor(t, [masters[0]])).proxies;
+    const { client } = clientFor(t, { host: proxy.host, port: proxy.port, socketTimeout: TIMEOUT_MS });
+    const moves = movesOf(client);
+    await client.ping();
+    // The public API keeps one of the connections blocked, and a blocked connection notices no silence.
+    const { router } = stateOf(client).core;
+    await router.runAlone(async (aux) => {
+      const readOnBoth = () =>
+        Promise.all([client.get('k'), aux.request('get', ['get', 'k'], IDEMPOTENT, 30_000)]);
+      await readOnBoth();
+      for (const next of [1, 2]) {
+        masters[next - 1].pause();
+        proxy.target = masters[next];
+        assert.deepEqual(await readOnBoth(), [`${next}`, `${next}`]);
+        await pollUntil(() => moves.length >= next);
+        await readOnBoth();
+        assert.equal(moves.length, next);
+      }
+    });
+  });
 
   it('a duplicate inherits socketTimeout, and waits for it although suspectAfter is shorter', async (t) => {
     const open = (at) =>

@@ -42,7 +42,7 @@ const { deadlinesOf } = require('../../options/deadlines');
  * @property {() => boolean} isConnected whether the main connection works
  * @property {() => boolean} isClosing
  * @property {(code: import('../../..').WarningCode, message: string) => void} warn
- * @property {(warning: import('../../types').NoticeOf<'warning'>, from: Connection) => void} onWarning
+ * @property {(notice: import('../../types').Notice, from: Connection) => void} onAuxNotice
  * @property {(error: any) => void} onUnhandled
  * @property {() => void} onWatchesLost
  * @property {(request: import('../../types').NoticeOf<'login' | 'translate'>, from: Connection) => void} onNativeRequest
@@ -372,11 +372,11 @@ class AuxConnection extends Connection {
       this.#node = this.#owner.node();
       this.moveRequestsToMain();
     } else if (kind === 'error') this.#attemptFailed(notice);
-    // The main connection reports all other warnings.
+    // The router reports a move, and the main connection reports all other warnings.
     else if (kind === 'warning' && notice.code === 'REDIS_READING_PAUSED')
       this.#owner.warn(notice.code, notice.message);
 
-    if (kind === 'warning') this.#owner.onWarning(notice, this);
+    this.#owner.onAuxNotice(notice, this);
     if (kind === 'error' || kind === 'disconnected') this.#listener.onDown();
     if (kind === 'ended') forgetAtExit(this);
   }

@@ -19,7 +19,7 @@ const { AuxPool } = require('./aux-pool');
  * @property {(frame: any) => void} onPush receives its push messages
  * @property {() => void} onSinkChange
  */
-/** @typedef {RouterNeeds & Omit<import('./aux-connection').AuxOwner, 'main' | 'database' | 'onWarning'>} RouterOwner */
+/** @typedef {RouterNeeds & Omit<import('./aux-connection').AuxOwner, 'main' | 'database' | 'onAuxNotice'>} RouterOwner */
 /**
  * The state from a blocking command on the main connection until other commands have returned to it.
  * @typedef {object} Redirect
@@ -46,6 +46,11 @@ class Router {
   #pool;
   /** @type {Redirect | undefined} */
   #redirect;
+  /**
+   * The connections that have yet to follow another one away from a silent master.
+   * @type {WeakSet<Connection>}
+   */
+  #followers = new WeakSet();
 
   /** @param {RouterOwner} owner */
   constructor(owner) {
@@ -351,8 +356,7 @@ class Router {
       if (notice.kind === 'ended') forgetAtExit(connection);
       // `connect()` may have replaced the connection while it was closing.
       if (connection !== this.#main) return;
-      if (notice.kind === 'warning') this.#followMove(notice, connection);
-      this.#owner.onNotice(notice);
+      if (!this.#handleMove(notice, connection)) this.#owner.onNotice(notice);
     };
 
     // The application may assign options later, so they are inherited instead of copied.
@@ -370,19 +374,30 @@ class Router {
       ...this.#owner,
       main: () => this.#main,
       database: () => this.#database,
-      onWarning: (warning, from) => this.#followMove(warning, from)
+      onAuxNotice: (notice, from) => this.#handleMove(notice, from)
     });
   }
 
   /**
    * If one connection has left a silent server after `socketTimeout`, the others reconnect too. They may be idle or
-   * blocked, and would otherwise go on with the old server's data.
-   * @param {{code: string, message: string}} warning
+   * blocked, and would otherwise go on with the old server's data. The application gets one warning for each move,
+   * however many connections notice it.
+   * @param {Notice} notice
    * @param {Connection} from
+   * @returns {boolean} whether the notice was about such a move
    */
-  #followMove({ code, message }, from) {
-    if (code !== 'REDIS_MASTER_MOVED' || !message.includes('socketTimeout')) return;
-    for (const connection of this.all) if (connection !== from) connection.native.reconnect();
+  #handleMove(notice, from) {
+    // A connection that notices the move itself reports that before it is ready.
+    if (notice.kind === 'ready') this.#followers.delete(from);
+    if (notice.kind !== 'warning' || !notice.hasLeftSilentMaster) return false;
+    if (this.#followers.has(from)) return true;
+
+    for (const connection of this.all.filter((other) => other !== from)) {
+      this.#followers.add(connection);
+      connection.native.reconnect();
+    }
+    this.#owner.onNotice(notice);
+    return true;
   }
 }
 
