@@ -161,7 +161,7 @@ describe('the report', () => {
     for (const { master, replicas = [] } of facts.sentinels)
       for (const instance of [master, ...replicas]) if (instance) instance.silence = 5000;
     const text = textOn(facts);
-    assert.equal(text.match(/-> The connection timed out/g)?.length, 1);
+    assert.equal(text.match(/The\s+connection\s+timed\s+out/g)?.length, 1);
     const tooLong = text.split('\n').filter((line) => line.length > 80 && line.trim().includes(' '));
     assert.deepEqual(tooLong, []);
   });

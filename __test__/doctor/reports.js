@@ -7,6 +7,7 @@ const path = require('node:path');
 const { toText } = require('../../cli/doctor/report');
 const { runChecks, verdict } = require('../../cli/checks');
 const { coloursFor } = require('../../cli/terminal/colours');
+const { inOneLine } = require('../support/run-command');
 
 function reportOn(facts, { verbose, isTTY } = {}) {
   const findings = runChecks(facts);
@@ -14,6 +15,10 @@ function reportOn(facts, { verbose, isTTY } = {}) {
     verbose
   });
 }
+
+/** @returns {string[]} each advice of the text report */
+const adviceIn = (facts) =>
+  [...reportOn(facts).matchAll(/^ +-> (.*(?:\n {12}.*)*)/gm)].map(([, text]) => inOneLine(text));
 
 /** @returns {string[]} the lines of the table, without its headings */
 const tableIn = (report) => /^server +role .*?\n(.*?)\n\n/ms.exec(`${report}\n\n`)?.[1].split('\n') ?? [];
@@ -48,4 +53,4 @@ function stopServer(facts, index) {
   master.followers &&= master.followers.filter((address) => address !== node);
 }
 
-module.exports = { documentedReport, reportOn, rowsIn, stopServer, tableIn };
+module.exports = { adviceIn, documentedReport, reportOn, rowsIn, stopServer, tableIn };

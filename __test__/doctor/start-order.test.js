@@ -11,14 +11,10 @@ const { examine } = require('../support/examine');
 const { sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine } = require('../support/run-command');
-const { reportOn, stopServer } = require('./reports');
+const { adviceIn, reportOn, stopServer } = require('./reports');
 
 const RISK = /Do not start the other servers until there is a master again: \S+ may lack writes/;
 const at = ({ host, port }) => `${host}:${port}`;
-
-/** @returns {string[]} each advice of the text report */
-const adviceIn = (facts) =>
-  [...reportOn(facts).matchAll(/^ +-> (.*(?:\n {12}.*)*)/gm)].map(([, text]) => inOneLine(text));
 
 /** The master's host has died while the third server was stopped. */
 function duringMaintenance() {
@@ -49,7 +45,7 @@ describe('the advice while the master and a replica are down', () => {
     for (const advice of complete)
       assert.match(advice, /^Do not start the other servers until there is a master again/);
     for (const advice of adviceIn(facts).slice(1).filter(starts))
-      assert.match(advice, /^First restore a master, as described above\./);
+      assert.match(advice, /^First follow the steps for the master above\./);
   });
 
   it('still names the risk if that replica was started, and its Sentinel was not', () => {
@@ -81,11 +77,11 @@ describe('the advice while the master and a replica are down', () => {
     }
   });
 
-  it('names no such risk if only the master or only a replica is down', () => {
+  it('names no outdated replica if only the master or only a replica is down', () => {
     for (const index of [0, 2]) {
       const facts = healthyFacts();
       stopServer(facts, index);
-      assert.doesNotMatch(inOneLine(reportOn(facts)), /may lack writes|First restore/);
+      assert.doesNotMatch(inOneLine(reportOn(facts)), /may lack writes/);
     }
   });
 

@@ -160,4 +160,10 @@ function standaloneFacts() {
   return { ...facts, sentinels: [], tls: [], nodes: [{ ...facts.nodes[0], expected: 'any', replicas: [] }] };
 }
 
-module.exports = { healthyFacts, standaloneFacts };
+/**
+ * @param {string} code
+ * @returns {import('../../cli/connection/types').Reach} of a connection that has failed with this error
+ */
+const failedReach = (code, message = 'no') => ({ ok: false, ms: 3, code, message });
+
+module.exports = { failedReach, healthyFacts, standaloneFacts };

@@ -126,7 +126,11 @@ const NODE_CASES = {
       }
       Object.assign(f.nodes[0], { reach: down('ECONNREFUSED') });
     },
-    ['node-unreachable', 'failure', /^(?!.*failover is in progress).*start the server/]
+    [
+      'node-unreachable',
+      'failure',
+      /^(?!.*failover is in progress).*until a replica is promoted.*replica-priority 100/
+    ]
   ],
   'persistence is off': [
     (f) => Object.assign(f.nodes[0], { snapshots: false }),

@@ -136,7 +136,7 @@ const SENTINEL_CASES = {
     (f) => {
       for (const one of f.sentinels) one.master.downAfter = 30_000;
     },
-    ['down-after-long', 'warning', /calls fail for 30 s/]
+    ['down-after-long', 'warning', /commands wait for 30 s/]
   ],
   'down-after-milliseconds is too short': [
     (f) => {

@@ -21,11 +21,17 @@ const { certificateNameAdvice, clientCertificateAdvice, credentialVariables } = 
  * @property {boolean} isTlsFailure a TLS finding describes the cause
  * @property {string} [announcedBy] the directive that sets the address, if the Sentinels can reach the server
  * @property {boolean} [isHostReached] a Sentinel on the same host replies, so the host is correct
+ * @property {boolean} [isMaster] the server is the Sentinels' master and has replicas, so its restart could erase writes
+ * @property {boolean} [isMasterStopped] start-order.js says which server may start
  */
 
 const PROXY_ADVICE =
   'If a proxy, load balancer or service mesh sidecar listens on this address, check that it can reach Redis: ' +
   'it closes connections while its backend is down.';
+
+const REFUSED_WITHOUT_START =
+  'Nothing listens on this address. If the server is running, correct the port, its `bind` setting or the firewall.';
+const LEAVE_STOPPED = 'leave it stopped until a replica is promoted, because it would load older data.';
 
 /** @type {Record<string, string>} */
 const ADVICE_BY_CODE = {
@@ -111,7 +117,7 @@ function announceAdvice({ announcedBy, configuration }) {
  * @param {Context} context
  */
 function connectionAdvice({ code = '', message = '', dropped, holders }, context) {
-  const { address, speaksTls, announcedBy, isHostReached } = context;
+  const { address, speaksTls, announcedBy, isHostReached, isMaster, isMasterStopped } = context;
   if (holders) {
     const advice =
       'Stop the app with the most connections first, because the server accepts no new ones. ' +
@@ -131,7 +137,9 @@ function connectionAdvice({ code = '', message = '', dropped, holders }, context
   if (code === 'ETIMEDOUT' && /\b(?:connected|hang|hung)\b/.test(message)) {
     return (
       'The host accepts connections, but the process does not reply. ' +
-      'Check its load, log and disk, and restart it if this persists. ' +
+      (isMaster
+        ? `Check its load, log and disk. If you end the process, ${LEAVE_STOPPED} `
+        : 'Check its load, log and disk, and restart it if this persists. ') +
       'If the address belongs to a proxy or load balancer, check that it can reach Redis.'
     );
   }
@@ -150,13 +158,15 @@ function connectionAdvice({ code = '', message = '', dropped, holders }, context
   if (/\bBUSY\b/.test(message))
     return (
       'SCRIPT KILL stops the script. ' +
-      'If the script has already written data, only SHUTDOWN NOSAVE and a restart stop it.'
+      'If the script has already written data, only SHUTDOWN NOSAVE ' +
+      (isMaster ? `stops it. If you shut the master down, ${LEAVE_STOPPED}` : 'and a restart stop it.')
     );
   if (/protected mode/.test(message))
     return (
       'In protected mode, Redis accepts other hosts only with a password. ' +
       `Give the apps one, and ${requirePasswordAdvice(context.configuration, context.isSentinel)}`
     );
+  if (code === 'ECONNREFUSED' && isMasterStopped) return REFUSED_WITHOUT_START;
   return ADVICE_BY_CODE[code === 'EPIPE' ? 'ECONNRESET' : code] ?? `See ${errorCodeUrl(code)}`;
 }
 
@@ -213,6 +223,7 @@ const rounded = (ms) => (ms < 10 ? Math.round(ms * 10) / 10 : Math.round(ms));
 module.exports = {
   ADVICE_BY_CODE,
   PROXY_ADVICE,
+  REFUSED_WITHOUT_START,
   connectionAdvice,
   connectionCountsText,
   connectionErrorText,

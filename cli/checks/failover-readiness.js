@@ -12,7 +12,7 @@ const { isSentinel, majorityOf } = require('./majority');
 /** @typedef {import('./types').Finding} Finding */
 /** @typedef {import('../facts/types').SentinelFacts} SentinelFacts */
 
-/** Calls fail at least for this time when a master dies, so a longer one is probably a mistake. */
+/** Commands wait at least for this time when a master dies, so a longer one is probably a mistake. */
 const LONG_DOWN_AFTER_MS = 10_000;
 /** With a shorter time, a busy machine, a fork or the promotion itself looks like a failure. */
 const SHORT_DOWN_AFTER_MS = 1000;
@@ -98,7 +98,7 @@ function checkDownAfter(monitoring, facts) {
     return [
       warning(
         'down-after-long',
-        `down-after-milliseconds ${downAfter}: calls fail for ${downAfter / 1000} s before a failover begins`,
+        `down-after-milliseconds ${downAfter}: if the master fails, the apps' commands wait for ${downAfter / 1000} s before a failover begins`,
         advice
       )
     ];

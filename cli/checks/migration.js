@@ -3,6 +3,7 @@
 const { PAGE } = require('../facts/migration-progress');
 const { appFailure, consequenceIf, failoverFailure, warning } = require('./finding');
 const { hasCandidate, isLost } = require('../facts/server-state');
+const { oldRedisAdvice } = require('./start-order');
 
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('./types').Finding} Finding */
@@ -115,14 +116,16 @@ function stageOf(facts, { address, replicas = [] }, move) {
 
 /**
  * @param {Facts} facts
- * @returns {string | undefined} the address of the old Redis, if it is down while it is the master and no replica may
- *   replace it
+ * @returns {{address: string, copy: string} | undefined} the old Redis and a node with its data, if it is down while
+ *   it is the master and no replica may replace it
  */
 function stoppedOldMaster({ sentinels, nodes }) {
   const master = nodes.find(({ expected, reach }) => expected === 'master' && !reach.ok);
-  const isOld = master && nodes.some(({ migratesFrom }) => migratesFrom === master.address);
+  const copy = master && nodes.find(({ migratesFrom }) => migratesFrom === master.address);
   const isDown = sentinels.some((sentinel) => sentinel.master && isLost(sentinel.master));
-  return isOld && isDown && !hasCandidate(sentinels) ? master.address : undefined;
+  return copy && isDown && !hasCandidate(sentinels)
+    ? { address: master.address, copy: copy.address }
+    : undefined;
 }
 
 /**
@@ -139,11 +142,9 @@ function withMigration(facts, findings) {
     return [
       appFailure(
         'old-redis-down',
-        `the old Redis ${stopped} is down, but it is still the master, ` +
+        `the old Redis ${stopped.address} is down, but it is still the master, ` +
           'and failovers are off until redis-native move lock',
-        'Start it again, for example with sudo systemctl enable --now redis-server on its host. ' +
-          'Then run doctor for the next step. ' +
-          `See ${PAGE}`
+        `${oldRedisAdvice(stopped.copy)} Then run doctor for the next step. See ${PAGE}`
       ),
       ...findings.map((finding) => consequenceIf(explains.includes(finding.id), finding))
     ];

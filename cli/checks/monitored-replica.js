@@ -69,7 +69,10 @@ function explain(chain, facts) {
   if (last.role !== 'master' && previous.link !== 'up') {
     return {
       cause: `of ${monitored.follows}, and doctor cannot reach a master at ${last.address}`,
-      advice: `Start ${last.address}, and run doctor again. If it is gone permanently, run ${promote}.`
+      advice:
+        `If ${last.address} has stopped, do not start it yet: it would load older data, and ${monitored.address} would copy that. ` +
+        `Run ${promote}, and let ${last.address} return only as its replica. ` +
+        'If it is running, check the network, and run doctor again.'
     };
   }
 

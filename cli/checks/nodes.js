@@ -24,6 +24,7 @@ const {
 const { DEMOTION_ADVICE, FAILOVER_NEAR, failoverOutlook, whyNoFailover } = require('./failover-outlook');
 const { isMasterAReplica } = require('./monitored-replica');
 const { portVariable } = require('./settings');
+const { stoppedMaster } = require('./stopped-master');
 const { hasTlsFailure } = require('./tls');
 
 /** @typedef {import('../facts/types').Facts} Facts */
@@ -50,6 +51,8 @@ function unreachable(node, facts, isSuccessor) {
     isHostReached: isUp && sentinels.some((one) => one.reach.ok && fromText(one.address).host === host),
     configuration,
     isSentinel: false,
+    isMaster: expected === 'master' && sentinels.some(({ names, master }) => names && master?.replicas !== 0),
+    isMasterStopped: stoppedMaster(facts) !== undefined,
     speaksTls: speaksTls.includes(address),
     isTlsFailure,
     announcedBy: isUp ? 'replica-announce-ip' : undefined

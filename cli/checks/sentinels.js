@@ -7,6 +7,7 @@ const { areAllUnreachable, isLost, isReachedBySentinels, signsOfFailover } = req
 const { resetAdvice, connectionAdvice, connectionErrorText, rounded } = require('./connection-errors');
 const { failoverOutlook } = require('./failover-outlook');
 const { isMasterAReplica } = require('./monitored-replica');
+const { stoppedMaster } = require('./stopped-master');
 const { hasTlsFailure } = require('./tls');
 
 /** @typedef {import('../facts/types').Facts} Facts */
@@ -65,6 +66,7 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts, has
     isHostReached: configured && isUp,
     configuration,
     isSentinel: true,
+    isMasterStopped: stoppedMaster(facts) !== undefined,
     speaksTls: speaksTls.includes(address),
     isTlsFailure,
     announcedBy: !configured && isUp ? 'sentinel announce-ip' : undefined
@@ -247,7 +249,8 @@ function checkGroup({ sentinels, configuration, nodes: [master] }) {
         : appFailure(
             'no-sentinel',
             `${text}. Running apps work as long as their master does, but doctor could not find that master`,
-            advice
+            `${advice} If the master has stopped while a replica kept running, ` +
+              'leave it stopped until that replica is promoted, because it would load older data.'
           )
     ];
   }

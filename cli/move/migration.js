@@ -16,6 +16,7 @@ const {
   isPlainApp,
   whoIs
 } = require('../facts/migration-progress');
+const { oldRedisAdvice } = require('../checks/start-order');
 const { SWAP_FIRST } = require('../checks/swap-first');
 const { until } = require('../shared/until');
 const { say } = require('../terminal/say');
@@ -185,7 +186,7 @@ async function newMasterOf(deployment) {
     throw new Refusal(
       instance
         ? `The old Redis ${toText(old)} is still the master. Run redis-native move lock and redis-native failover first.`
-        : `The old Redis ${toText(old)} is still the master, but does not reply. Start it again.`
+        : `The old Redis ${toText(old)} is still the master, but does not reply. ${oldRedisAdvice(nodes[0].address)}`
     );
   }
   return syncedMasterOf(nodes);
