@@ -4,7 +4,7 @@
 
 const { fromText } = require('../shared/address');
 const { dial } = require('./dial');
-const { addressOf, flagsOf, instancesIn, parseInfo, roleIn } = require('./replies');
+const { addressOf, flagsOf, parseInfo, replicasListedIn, roleIn } = require('./replies');
 
 /** The timeout is short because writes may be paused meanwhile. Callers retry. */
 const REPLY_TIMEOUT_MS = 500;
@@ -61,7 +61,7 @@ const replicationOf = async (node) => parseInfo(await tryCall(node, 'info', 'rep
  * @param {string} name the master's name
  */
 async function replicasAt(sentinel, name) {
-  return instancesIn(await tryCall(sentinel, 'sentinel', 'replicas', name))
+  return replicasListedIn(await tryCall(sentinel, 'sentinel', 'replicas', name))
     .map((replica) => ({
       address: addressOf(replica),
       flags: flagsOf(replica),

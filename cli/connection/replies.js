@@ -49,10 +49,32 @@ const parseFields = (text, separator) =>
  */
 const instancesIn = (reply) => (Array.isArray(reply) ? reply.map(toObject) : []);
 
+/**
+ * `redis-cli --rdb` connects as a replica without a port. The Sentinels keep it in their list until they are reset.
+ * @param {Record<string, string>} replica from a Sentinel's list, or from a master's INFO
+ */
+const isBackup = ({ port }) => port === '0';
+
+/**
+ * @param {unknown} reply of SENTINEL REPLICAS
+ * @returns {Record<string, string>[]} the entries that are servers
+ */
+const replicasListedIn = (reply) => instancesIn(reply).filter((replica) => !isBackup(replica));
+
 /** @param {Record<string, string>} instance from a Sentinel's list, or from a master's INFO */
 const addressOf = ({ ip, port }) => toText({ host: ip, port });
 
 /** @param {Record<string, string>} instance as a Sentinel lists it */
 const flagsOf = ({ flags = '' }) => flags.split(',');
 
-module.exports = { addressOf, flagsOf, instancesIn, parseFields, parseInfo, roleIn, toObject };
+module.exports = {
+  addressOf,
+  flagsOf,
+  instancesIn,
+  isBackup,
+  parseFields,
+  parseInfo,
+  replicasListedIn,
+  roleIn,
+  toObject
+};

@@ -5,7 +5,7 @@
 
 const { fromText, toText } = require('../shared/address');
 const { ask, dial } = require('../connection/dial');
-const { addressOf, instancesIn, parseInfo } = require('../connection/replies');
+const { addressOf, parseInfo, replicasListedIn } = require('../connection/replies');
 const { commandLineOf, environmentOf } = require('../shared/processes');
 const { optionValue, readText } = require('./program-settings');
 const { locate } = require('./running-app/file-system');
@@ -98,7 +98,7 @@ const readSet = (node, { key, password }) =>
  */
 async function sentinelProblem(blacklist) {
   const listReplicas = async (/** @type {any} */ client) =>
-    instancesIn(await client.call('sentinel', 'replicas', blacklist.master)).map(addressOf);
+    replicasListedIn(await client.call('sentinel', 'replicas', blacklist.master)).map(addressOf);
   const answers = await Promise.all(blacklist.sentinels.map((one) => readFrom(one, listReplicas)));
   const replicas = answers.find(({ value }) => value)?.value;
   if (!replicas) return `Sentinel ${answers[0].problem}`;

@@ -1,7 +1,7 @@
 'use strict';
 
 const { fromText, toText } = require('../shared/address');
-const { addressOf, parseFields, parseInfo, roleIn, toObject } = require('../connection/replies');
+const { addressOf, isBackup, parseFields, parseInfo, roleIn, toObject } = require('../connection/replies');
 const { isNearMaxClients } = require('./server-state');
 const { queueCommands, tryCommands } = require('./command-test');
 const { ask, dial, nodeAccess, roundTrip, tally } = require('../connection/dial');
@@ -21,12 +21,19 @@ const toBoolean = (value) => (value === undefined ? undefined : value === 'yes' 
  * @returns {NodeFacts['replicas']}
  */
 function replicasIn(info) {
-  return Object.entries(info)
-    .filter(([field]) => /^slave\d+$/.test(field))
-    .map(([, text]) => {
-      const { state, offset, lag, ...place } = parseFields(text, ',');
-      return { address: addressOf(place), state, offset: Number(offset), lag: Number(lag) };
-    });
+  return (
+    Object.entries(info)
+      .filter(([field]) => /^slave\d+$/.test(field))
+      .map(([, text]) => parseFields(text, ','))
+      // An online entry counts for min-replicas-to-write, even without a port.
+      .filter((replica) => !isBackup(replica) || replica.state === 'online')
+      .map(({ state, offset, lag, ...place }) => ({
+        address: addressOf(place),
+        state,
+        offset: Number(offset),
+        lag: Number(lag)
+      }))
+  );
 }
 
 /**

@@ -1,7 +1,16 @@
 'use strict';
 
 const { toText } = require('../shared/address');
-const { addressOf, flagsOf, instancesIn, parseInfo, roleIn, toObject } = require('../connection/replies');
+const {
+  addressOf,
+  flagsOf,
+  instancesIn,
+  isBackup,
+  parseInfo,
+  replicasListedIn,
+  roleIn,
+  toObject
+} = require('../connection/replies');
 const { ask, dial, roundTrip, sentinelAccess } = require('../connection/dial');
 const { until } = require('../shared/until');
 
@@ -28,9 +37,10 @@ const lastPingAge = (instance) => Number(instance['last-ok-ping-reply']);
 
 /**
  * @param {unknown} reply of SENTINEL MASTER
+ * @param {unknown} replicas the reply of SENTINEL REPLICAS
  * @returns {SentinelFacts['master']} undefined if the reply is malformed
  */
-function masterFacts(reply) {
+function masterFacts(reply, replicas) {
   const master = toObject(reply);
   const numbers = {
     silence: lastPingAge(master),
@@ -38,7 +48,7 @@ function masterFacts(reply) {
     quorum: Number(master.quorum),
     downAfter: Number(master['down-after-milliseconds']),
     failoverTimeout: Number(master['failover-timeout']),
-    replicas: Number(master['num-slaves']),
+    replicas: Number(master['num-slaves']) - instancesIn(replicas).filter(isBackup).length,
     otherSentinels: Number(master['num-other-sentinels'])
   };
 
@@ -111,7 +121,7 @@ async function groupFacts(client, name, denied) {
 
   return {
     names: names === null ? null : namedAddress(names),
-    master: masterFacts(master),
+    master: masterFacts(master, replicas),
     peers: toInstances(peers)?.map((peer) => ({
       address: addressOf(peer),
       id: peer.runid,
@@ -143,7 +153,7 @@ async function waitForConnections(client, name) {
     !flagsOf(replica).includes('s_down') &&
     (flagsOf(replica).includes('disconnected') || replica.runid === '');
   const isSettled = async () =>
-    !instancesIn(await ask(client, [], 'sentinel', 'replicas', name)).some(isConnecting);
+    !replicasListedIn(await ask(client, [], 'sentinel', 'replicas', name)).some(isConnecting);
   await until(isSettled, RECONNECT_MS, POLL_INTERVAL_MS);
 }
 
