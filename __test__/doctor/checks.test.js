@@ -67,6 +67,24 @@ it("advice about Redis' defaults is printed last, and does not affect the exit c
   }
 });
 
+it('advises an upgrade if min-replicas-to-write is on, and the version lets scripts pass it', () => {
+  const isAdvised = (fields) => {
+    const facts = healthyFacts();
+    for (const node of facts.nodes) Object.assign(node, fields);
+    const findings = runChecks(facts);
+    assert.equal(exitCode(findings), 0);
+    return findings.some(({ id }) => id === 'min-replicas-scripts');
+  };
+
+  for (const version of ['5.0.14', '6.0.9', '6.0.16', '6.2.0', '6.2.6'])
+    assert.ok(isAdvised({ version }), version);
+  for (const version of ['6.0.17', '6.0.20', '6.2.7', '6.2.14', '7.0.0', '10.0.0', undefined])
+    assert.ok(!isAdvised({ version }), version);
+  assert.ok(!isAdvised({ version: '6.2.6', minReplicas: 0 }));
+  // INFO shows the setting if CONFIG GET is denied.
+  assert.ok(isAdvised({ version: '6.2.6', minReplicas: undefined, needsReplicas: true }));
+});
+
 it('accepts the repl-diskless-sync-delay that setup writes', () => {
   const facts = healthyFacts();
   for (const node of facts.nodes) node.syncDelay = 1;

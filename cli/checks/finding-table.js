@@ -119,6 +119,7 @@ const FINDINGS = {
   'many-clients': { topic: 'nodes' },
   'min-replicas': { topic: 'nodes' },
   'min-replicas-not-met': { topic: 'nodes' },
+  'min-replicas-scripts': { topic: 'nodes', harm: 'data', kind: 'design' },
   'min-replicas-tight': { topic: 'nodes', kind: 'design' },
   'min-replicas-unset': { topic: 'nodes' },
   node: { topic: 'nodes' },

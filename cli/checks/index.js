@@ -12,6 +12,7 @@ const { withMigration } = require('./migration');
 const { checkMonitoredReplica } = require('./monitored-replica');
 const { checkNodes } = require('./nodes');
 const { checkQuickRestart } = require('./quick-restart');
+const { checkScriptVersions } = require('./script-versions');
 const { withStartOrder } = require('./start-order');
 const { playFailover } = require('./failover');
 const { checkSentinels } = require('./sentinels');
@@ -43,6 +44,7 @@ function runChecks(facts, planned) {
     ...checkTls(facts),
     ...checkOtherCertificates(facts),
     ...checkNodes(facts, failover.successors),
+    ...checkScriptVersions(facts),
     ...checkMemory(facts),
     ...checkQuickRestart(facts)
   ];
