@@ -87,6 +87,26 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
     await assertKept(site);
   });
 
+  it('also if the crashed master is started together with the others', { skip: noSite }, async (t) => {
+    const site = await install(t);
+    await site.sh(
+      `cli -h ${MASTER} save; ./servers.sh stop ${SECOND}; ${WRITE}; ${KILL}; ./servers.sh install`
+    );
+    await assertKept(site);
+    assert.equal(await site.sh(`cli -h ${MASTER} get last`), 'write');
+  });
+
+  it('the crashed master stays stopped if that replica cannot be promoted', { skip: noSite }, async (t) => {
+    const site = await setUp(t);
+    await site.sh(`cli -h ${LAST} config set replica-priority 0; ${KILL}`);
+    const output = await site.sh('./servers.sh install', 1);
+    assert.match(output, /10\.0\.0\.11 was not started, because the replica on 10\.0\.0\.13 has newer data/);
+    assert.equal(await site.sh(`ssh ${MASTER} ss -Hltn; cli -h ${LAST} get last`), 'write');
+
+    await site.sh(/ssh \S+ sudo sh \S+ restart/.exec(output)[0]);
+    assert.match(await site.sh(`cli -h ${MASTER} role`), /^master/);
+  });
+
   it('also if the stopped server has no snapshot', { skip: noSite }, async (t) => {
     const site = await setUp(t);
     await site.sh(`ssh ${SECOND} rm /var/lib/redis-node/dump.rdb; ${KILL}`);

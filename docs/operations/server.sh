@@ -12,9 +12,9 @@
 #   restore          restarts a replica with the saved files and without data, which it then copies from the master
 #   stop-sentinel
 #   start-sentinel   starts the Sentinel with TLS if the data node replicates with TLS
-# redis-node.service uses hand-over. servers.sh uses status, check-replies, is-master, master-replies, take-over,
-# send-data, receive-data and load-data, and install --checked-later, which leaves it to check-replies whether the
-# Sentinels reach this server.
+# redis-node.service uses hand-over. servers.sh uses status, check-replies, is-master, master-replies, is-ahead,
+# take-over, send-data, receive-data and load-data, and install --checked-later, which leaves it to check-replies whether
+# the Sentinels reach this server.
 set -eu
 FOLDER=/etc/jambonz-redis
 MIN_VERSION=6.2
@@ -254,8 +254,10 @@ query_sentinel() { # HOST:PORT SUBCOMMAND
 
 # Prints EPOCH REPLICAS HOST PORT, or nothing. During a failover, SENTINEL MASTER still has the old address.
 report_of() { # SENTINEL
+  # `redis-cli --rdb` stays in the list of replicas, with the port 0.
+  backups=$(query_sentinel "$1" REPLICAS | paste - - | awk '$1 == "port" && $2 == 0 { count++ } END { print count + 0 }')
   state=$(query_sentinel "$1" MASTER | paste - - |
-    awk '{ field[$1] = $2 } END { if (field["ip"]) print field["config-epoch"], field["num-slaves"] }')
+    awk -v backups="$backups" '{ field[$1] = $2 } END { if (field["ip"]) print field["config-epoch"], field["num-slaves"] - backups }')
   [ -n "$state" ] || return 0
   address=$(query_sentinel "$1" GET-MASTER-ADDR-BY-NAME | paste -s -d ' ' -)
   [ -z "$address" ] || echo "$state $address"
@@ -514,6 +516,18 @@ link_down_seconds() { # HOST PORT
     }'
 }
 
+# Succeeds if the node is a replica of that master, and has a higher offset. A replica without data reports 0 or 1.
+is_ahead() { # HOST PORT OFFSET
+  cd $FOLDER
+  load_settings
+  query_node INFO replication | awk -v master="$1 $2" -v saved="$3" '
+    { at = index($0, ":"); info[substr($0, 1, at - 1)] = substr($0, at + 1) }
+    END {
+      offset = info["slave_repl_offset"] + 0
+      exit !(info["master_host"] " " info["master_port"] == master && offset > 1 && offset > saved + 0)
+    }'
+}
+
 # Succeeds if one of these snapshots has a higher offset than the node. A snapshot with another replication id does not count
 # if the master has abandoned that history, as in a failover or a restore. It has if that id is the node's previous one,
 # or if the node has replicated after the snapshot was saved.
@@ -668,7 +682,7 @@ load_settings() {
 
 [ "$(id -u)" = 0 ] || fail "Run this as root."
 case $action in
-check | status | check-replies | master-replies | take-over | install)
+check | status | check-replies | master-replies | is-ahead | take-over | install)
   cd "$(dirname "$0")"
   SOURCE=$PWD
   # A folder that was copied through Windows may have CRLF line ends.
@@ -678,7 +692,7 @@ check | status | check-replies | master-replies | take-over | install)
 esac
 load_settings
 case $action in
-check | status | check-replies | master-replies | take-over | hand-over | is-master | send-data | receive-data) ;;
+check | status | check-replies | master-replies | is-ahead | take-over | hand-over | is-master | send-data | receive-data) ;;
 *) trap 'report_failure $?' EXIT ;;
 esac
 case $action in
@@ -692,6 +706,7 @@ check-replies)
   check_replies "$@"
   ;;
 master-replies) master_replies "$2" "$3" ;;
+is-ahead) is_ahead "$2" "$3" "$4" ;;
 take-over) take_over "$2" "$3" "${4:-}" ;;
 install) install_server ;;
 stop)

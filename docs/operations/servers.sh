@@ -127,13 +127,38 @@ replace_master() { # HOST PORT
   return 1
 }
 
+# A master that has crashed loads its last snapshot, and the replicas would copy that. So a running replica with newer data
+# replaces it before it starts.
+protect_replicas() { # HOST PORT
+  # The status does not show that this script has started the master since.
+  ! $are_replicas_protected || return 0
+  are_replicas_protected=true
+  contains "$(servers_with node-stopped)" "$1" || return 0
+  # An append-only file has no offset to compare, and lacks only the writes that the host had not synchronized.
+  ! contains "$(servers_with append-only)" "$1" || return 0
+
+  saved_offset=$(awk -v master="$1" '$1 == master && $2 == "node-stopped" { print $3; exit }' "$temporary/status")
+  for holder in $(servers_with node); do
+    upload_server "$holder" "is-ahead $1 $2 ${saved_offset:-0}" || continue
+    ! replace_master "$1" "$2" || return 0
+    fail "$failures
+$1 was not started, because the replica on $holder has newer data, which this master would erase. That replica could not
+be promoted. Leave the master stopped until it is; redis-native doctor shows how. To accept the loss instead:
+  ssh $1 sudo sh /etc/jambonz-redis/server.sh restart"
+  done
+}
+
 # If replicas and their Sentinels start while the master is stopped, one is promoted although it may lack writes. The
 # master then loses those too.
 require_master() { # SERVER
   read -r witness last_host last_port <<END
 $(last_master)
 END
-  if [ -z "$last_host" ] || [ "$1" = "$last_host" ] || contains "$installed" "$last_host"; then return; fi
+  if [ -z "$last_host" ] || contains "$installed" "$last_host"; then return; fi
+  if [ "$1" = "$last_host" ]; then
+    protect_replicas "$last_host" "$last_port"
+    return
+  fi
   # Nothing starts on a server that is running.
   if contains "$(servers_with sentinel)" "$1" && ! contains "$(servers_with node-stopped)" "$1"; then return; fi
   if grep -qxF "$last_host node $last_host:$last_port" "$temporary/status"; then return; fi
@@ -147,7 +172,8 @@ END
 
   fail "$failures
 $1 was not started, because the last known master $last_host:$last_port is stopped or unreachable. A replica that
-lacks its last writes could be promoted. Start the master first, for example with: ./servers.sh install
+lacks its last writes could be promoted. Do not start the master by hand. This command starts it first, unless a running
+replica has newer data: ./servers.sh install
 If it is gone for good, accept that loss, and name all remaining servers:
   ./servers.sh install --without-master $(without "$SERVERS" "$last_host" | paste -s -d ' ' -)"
 }
@@ -288,6 +314,7 @@ trap 'rm -r "$temporary"' EXIT
 : >"$temporary/status"
 failures=
 installed=
+are_replicas_protected=false
 
 case $action in
 check | install | proxy) check_folder ;;
