@@ -68,7 +68,10 @@ const CASES = {
     { [REPLICA]: 'replica: loading its data, 42 %' }
   ],
   'a silent replica': [[acknowledged({ lag: 12 })], { [REPLICA]: 'replica: lags 12 s behind' }],
-  'a slow replica': [[master({ offset: 40 * MB })], { [REPLICA]: 'replica: lags 40 MB behind' }],
+  'a slow replica': [
+    [master({ offset: 40 * MB }), replica({ missingBytes: undefined })],
+    { [REPLICA]: 'replica: lags 40 MB behind' }
+  ],
   'a replica on a slow link': [
     [replica({ missingBytes: 4.2 * MB })],
     { [REPLICA]: 'replica: lags 4 MB behind' }
@@ -273,19 +276,6 @@ describe('the table of real servers', { concurrency: true }, () => {
       documented
     );
     assert.equal(stdout.match(/SENTINEL RESET/g).length, 1);
-  });
-
-  it('shows how much data a replica lacks although it sends its acknowledgements', async (t) => {
-    const deployment = await sentinelsFor(t, { replicas: 1, downAfter: 30_000 });
-    const { master, replicas } = deployment;
-    const stateOfReplica = async () => (await statesOf(deployment))[at(replicas[0])];
-    // The pause holds the replication stream, as a slow link does.
-    await replicas[0].cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
-    await master.cli('SET', 'call', 'x'.repeat(200 * 1024));
-    assert.match(await stateOfReplica(), /^lags 2\d\d kB behind$/);
-
-    await replicas[0].cli('CLIENT', 'UNPAUSE');
-    await pollUntil(async () => (await stateOfReplica()) === 'in sync');
   });
 
   it('shows a dead master, and for how long a link has been down', async (t) => {

@@ -18,6 +18,7 @@ const lags =
     for (const [i, lag] of seconds.entries()) facts.nodes[0].replicas[i].lag = lag;
   };
 const master = (fields) => (facts) => Object.assign(facts.nodes[0], fields);
+const replica = (fields) => (facts) => Object.assign(facts.nodes[1], fields);
 const stopped =
   (...indexes) =>
   (facts) => {
@@ -51,6 +52,10 @@ const CASES = {
   'a lag that grows': [[lags(6), lags(16), lags(26), healthy], /10\.0\.0\.2:6379 is 0 bytes and 26 s behind/],
   'the lag of one of two replicas': [[lags(6, 6), lags(16, 16), lags(0, 26)], /10\.0\.0\.2:6379 .* behind/],
   'a lag of a replica that the master drops': [[lags(56), stopped(1), stopped(1), healthy], /56 s behind/],
+  'a measured lag of a replica that doctor then cannot ask': [
+    [replica({ missingBytes: 300, isOverdue: true }), replica({ missingBytes: undefined }), healthy],
+    /more than 5 s behind/
+  ],
   'memory that fills up until writes fail': [
     [
       master({ usedMemory: 1.7 * GB }),

@@ -74,6 +74,7 @@ function node(address) {
     user: 'app',
     offset: 1000,
     missingBytes: isMaster ? undefined : 0,
+    isOverdue: isMaster ? undefined : false,
     replicas: isMaster
       ? REPLICAS.map((replica) => ({ address: replica, state: 'online', offset: 1000, lag: 0 }))
       : undefined,

@@ -4,9 +4,8 @@ const { fromText } = require('../shared/address');
 const { DOCS } = require('../shared/docs');
 const { appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
 const { counted } = require('../terminal/text');
+const { MAX_LAG_SECONDS, lagOf } = require('../facts/replica-lag');
 const {
-  MAX_LAG_BYTES,
-  MAX_LAG_SECONDS,
   UNREACHABLE_CODE,
   isCluster,
   isFailoverNear,
@@ -270,26 +269,39 @@ function checkWrites(node) {
 }
 
 /**
- * @param {NodeFacts} node a master
+ * @param {string} address of a replica
+ * @param {NodeFacts} master
+ * @param {Facts} facts
  * @returns {Finding[]}
  */
-function checkReplication({ address, replicas = [], offset = 0, minReplicas, write }) {
-  const findings = [];
-  const online = replicas.filter(({ state }) => state === 'online');
-  for (const replica of online) {
-    const behind = offset - replica.offset;
-    if (replica.lag <= MAX_LAG_SECONDS && behind <= MAX_LAG_BYTES) continue;
-    findings.push(
-      warning(
-        'replica-lags',
-        `replica ${replica.address} is ${behind} bytes and ${replica.lag} s behind ${address}`,
-        'A failover to this replica would lose those writes. Check its load and the network.'
-      )
-    );
-  }
+function checkLag(address, master, facts) {
+  const lag = lagOf(address, master, facts);
+  if (!lag?.exceedsLimit) return [];
+
+  let distance = `${lag.bytes} bytes`;
+  if (lag.silentSeconds) distance += ` and ${lag.silentSeconds} s`;
+  else if (lag.isMeasured) distance += ` and more than ${MAX_LAG_SECONDS} s`;
+  return [
+    warning(
+      'replica-lags',
+      `replica ${address} is ${distance} behind ${master.address}`,
+      'A failover to this replica would lose those writes. Check its load and the network.'
+    )
+  ];
+}
+
+/**
+ * @param {NodeFacts} master
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
+function checkReplication(master, facts) {
+  const { replicas = [], minReplicas, write } = master;
+  const addresses = new Set([...replicas, ...facts.nodes].map(({ address }) => address));
+  const findings = [...addresses].flatMap((address) => checkLag(address, master, facts));
 
   if (minReplicas !== undefined) {
-    const finding = checkMinReplicas(minReplicas, online.length);
+    const finding = checkMinReplicas(minReplicas, replicas.filter(({ state }) => state === 'online').length);
     findings.push(consequenceIf(Boolean(write?.startsWith('NOREPLICAS')), finding));
   }
   return findings;
@@ -363,7 +375,7 @@ function checkNodes(facts, successors) {
 
   // If INFO is denied, the master's replicas are unknown.
   const replication =
-    master?.replicas && facts.configuration.mode === 'sentinel' ? checkReplication(master) : [];
+    master?.replicas && facts.configuration.mode === 'sentinel' ? checkReplication(master, facts) : [];
   return [...each, ...replication, ...checkVersions(facts.nodes)];
 }
 

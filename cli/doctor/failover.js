@@ -12,6 +12,7 @@ const { whileWriting } = require('./test-writer');
 const { exitCode } = require('../checks');
 const { checkPlannedFailover } = require('./failover-findings');
 const { linesOf } = require('./report');
+const { withoutInternalFields } = require('./report/json');
 const { worstFirst } = require('./report/order');
 
 /** @typedef {import('../facts/types').Facts} Facts */
@@ -69,7 +70,7 @@ async function measure(facts, options, change) {
  */
 function show(findings, { json, failover }) {
   const causes = findings.filter(({ consequence }) => !consequence);
-  if (json) sayJson({ exitCode: exitCode(findings), findings, failover });
+  if (json) sayJson(withoutInternalFields({ exitCode: exitCode(findings), findings, failover }));
   else write(linesOf(causes, coloursFor(process.stdout)).join('\n'));
 }
 

@@ -12,6 +12,7 @@ const { findOutdatedPm2Apps } = require('./pm2');
 const { adoptProcessEnv, inspectApp } = require('./running-app');
 const { compareWithApp } = require('./running-app/blind-spots');
 const { toText } = require('./report');
+const { withoutInternalFields } = require('./report/json');
 
 const USAGE = `usage: redis-native doctor [options]
 
@@ -64,7 +65,7 @@ async function examine({ failover }, app, onProgress) {
  * @param {Flags} flags
  */
 function show({ facts, findings, verdict: answers, exitCode: code }, { json, verbose }) {
-  if (json) sayJson({ exitCode: code, ...answers, findings, facts });
+  if (json) sayJson(withoutInternalFields({ exitCode: code, ...answers, findings, facts }));
   else write(toText({ facts, findings, verdict: answers }, coloursFor(process.stdout), { verbose }));
 }
 

@@ -192,6 +192,7 @@ async function examine(client, options, canWrite) {
     ask(client, unseen, 'acl', 'whoami'),
     ask(client, unseen, 'info')
   ]);
+  const offsetReadAt = performance.now();
   const info = parseInfo(text);
   const role = roleIn(roleReply) ?? info.role;
 
@@ -201,6 +202,7 @@ async function examine(client, options, canWrite) {
 
   return {
     ...factsOfInfo(info),
+    offsetReadAt,
     rtt,
     ...clock,
     role: role === 'slave' ? 'replica' : role,

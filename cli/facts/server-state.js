@@ -19,9 +19,6 @@ const MAX_PING_AGE_MS = 2000;
 const MAX_SILENCE_MS = 5000;
 /** Sentinels send INFO every ten seconds, and do not promote a replica that has missed three. */
 const MAX_INFO_AGE_MS = 30_000;
-/** A replica lags if it exceeds one of these. It acknowledges its offset once a second. */
-const MAX_LAG_SECONDS = 5;
-const MAX_LAG_BYTES = 10 * 1024 * 1024;
 
 /**
  * @param {Pick<MonitoredInstance, 'flags'>} instance
@@ -143,8 +140,6 @@ const areAllUnreachable = (sentinels) =>
   sentinels.length > 0 && sentinels.every(({ reach }) => UNREACHABLE_CODE.test(reach.code ?? ''));
 
 module.exports = {
-  MAX_LAG_BYTES,
-  MAX_LAG_SECONDS,
   UNREACHABLE_CODE,
   areAllUnreachable,
   candidateFor,

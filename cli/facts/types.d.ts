@@ -1,6 +1,7 @@
 /**
  * The facts that doctor collects. Durations are in milliseconds. The field
- * names are part of the output of `doctor --json`.
+ * names are part of the output of `doctor --json`, except those that
+ * cli/doctor/report/json.js lists.
  */
 
 import type { ConfigurationFacts, ConnectionCount, Reach } from '../connection/types';
@@ -123,6 +124,10 @@ export interface NodeFacts {
   offset?: number;
   /** How much of the master's data a linked replica still lacked a second after the master was examined. */
   missingBytes?: number;
+  /** Whether it still lacked some of that data after five seconds. */
+  isOverdue?: boolean;
+  /** The value of `performance.now()` after the offset was read. */
+  offsetReadAt?: number;
   /** The replicas that a master reports; `lag` is in seconds. */
   replicas?: { address: string; state: string; offset: number; lag: number }[];
   /** The number of online replicas that a master lists in ROLE. */

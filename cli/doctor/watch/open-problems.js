@@ -3,6 +3,7 @@
 // Compares the findings of consecutive reports. The text of a finding changes with the figures in it, so a
 // problem is identified by its id and by the servers that it names.
 
+const { lagOf } = require('../../facts/replica-lag');
 const { isProblem } = require('../report');
 
 /** @typedef {import('../../checks/types').Finding} Finding */
@@ -14,7 +15,7 @@ const { isProblem } = require('../report');
  * @property {Finding} finding
  * @property {string} line
  * @property {string[]} servers those that its text names, beginning with the one that it is about
- * @property {boolean} wasMeasured whether doctor could examine that server
+ * @property {number} evidence how well doctor could examine that server
  */
 
 /** @param {Facts} facts */
@@ -24,14 +25,18 @@ const listedReplicas = ({ nodes }) => nodes.flatMap(({ replicas = [] }) => repli
  * @param {Finding} finding
  * @param {string} server
  * @param {Facts} facts
- * @returns {boolean} whether the facts can show that finding about that server
+ * @returns {number} 2 if doctor has examined that server for that finding, 1 if it has only the master's report, and
+ *   otherwise 0
  */
-function isMeasured({ id }, server, facts) {
+function evidenceOf({ id }, server, facts) {
+  if (id === 'replica-lags') {
+    const master = facts.nodes.find(({ role }) => role === 'master');
+    const lag = lagOf(server, master, facts);
+    if (!lag) return 0;
+    return lag.isMeasured ? 2 : 1;
+  }
   const examined = [...facts.nodes, ...facts.sentinels].find(({ address }) => address === server);
-  // A master reports the lag of a replica only while that replica is connected.
-  if (id === 'replica-lags' && examined?.role !== 'master')
-    return listedReplicas(facts).some(({ address, state }) => address === server && state === 'online');
-  return Boolean(examined?.reach.ok);
+  return examined?.reach.ok ? 2 : 0;
 }
 
 /**
@@ -46,7 +51,7 @@ function problemsIn({ facts, findings }) {
       const { level, text, advice } = finding;
       const servers = text.split(/[.:,;)]*(?: \(?|$)/).filter((word) => known.includes(word));
       const line = `${level}: ${text}${advice ? ` -> ${advice}` : ''}`;
-      return { finding, line, servers, wasMeasured: isMeasured(finding, servers[0], facts) };
+      return { finding, line, servers, evidence: evidenceOf(finding, servers[0], facts) };
     });
 }
 
@@ -90,7 +95,7 @@ class OpenProblems {
       if (now && isProblem(now.finding)) continue;
 
       // A problem has not ended if another one now reports its cause, or if doctor can no longer see it.
-      const isHidden = old.wasMeasured && !isMeasured(old.finding, old.servers[0], report.facts);
+      const isHidden = evidenceOf(old.finding, old.servers[0], report.facts) < old.evidence;
       if (now || isHidden) this.#open.push(old);
       else lines.push(`resolved: ${old.line}`);
     }

@@ -1,6 +1,6 @@
 'use strict';
 
-const { MAX_LAG_BYTES, MAX_LAG_SECONDS } = require('../../../facts/server-state');
+const { lagOf } = require('../../../facts/replica-lag');
 const { doubtful, faulty, healthy } = require('./row');
 
 /** @typedef {import('../../../facts/types').Facts} Facts */
@@ -29,22 +29,17 @@ function sizeText(bytes) {
 /**
  * @param {NodeFacts} replica whose link is up
  * @param {NodeFacts | undefined} master
+ * @param {Facts} facts
  * @returns {State}
  */
-function lagState(replica, master) {
+function lagState(replica, master, facts) {
   const entry = master?.replicas?.find(({ address }) => address === replica.address);
   if (entry && entry.state !== 'online') return doubtful('syncing');
 
-  // The acknowledged offset is up to a second old, and the replica's own one was read at another moment than the
-  // master's. The replica has reached both, so the higher one counts, and a small difference means nothing.
-  const own = replica.replicationId === master?.replicationId ? (replica.offset ?? 0) : 0;
-  const bytes = Number(master?.offset) - Math.max(Number(entry?.offset), own);
-  const seconds = Number(entry?.lag);
-
-  if (seconds > MAX_LAG_SECONDS) return doubtful(`lags ${durationText(seconds)} behind`);
-  if (bytes > MAX_LAG_BYTES) return doubtful(`lags ${sizeText(bytes)} behind`);
-  if (replica.missingBytes) return doubtful(`lags ${sizeText(replica.missingBytes)} behind`);
-  return Number.isNaN(bytes + seconds) ? doubtful('link up, lag unknown') : healthy('in sync');
+  const lag = lagOf(replica.address, master, facts);
+  if (!lag) return doubtful('link up, lag unknown');
+  if (lag.silentSeconds) return doubtful(`lags ${durationText(lag.silentSeconds)} behind`);
+  return lag.bytes > 0 ? doubtful(`lags ${sizeText(lag.bytes)} behind`) : healthy('in sync');
 }
 
 /**
@@ -53,9 +48,9 @@ function lagState(replica, master) {
  * @param {Facts} facts
  * @returns {State}
  */
-function replicaState(replica, master, { sentinels }) {
+function replicaState(replica, master, facts) {
   const { address, follows, link, syncing } = replica;
-  const [latestView] = sentinels
+  const [latestView] = facts.sentinels
     .flatMap(({ replicas = [] }) => replicas.filter((one) => one.address === address && !one.isUnidentified))
     .sort((a, b) => (a.infoAge ?? 0) - (b.infoAge ?? 0));
   const isLinkDown = link ? link !== 'up' : latestView?.link === 'err';
@@ -73,7 +68,7 @@ function replicaState(replica, master, { sentinels }) {
     const seconds = (latestView?.linkDownFor ?? 0) / 1000;
     return faulty(seconds >= 1 ? `link down for ${durationText(seconds)}` : 'link down');
   }
-  return link ? lagState(replica, master) : doubtful('unknown');
+  return link ? lagState(replica, master, facts) : doubtful('unknown');
 }
 
 module.exports = { replicaState };

@@ -1,0 +1,13 @@
+'use strict';
+
+/** These fields of facts and findings serve only doctor itself. Programs may rely on all others. */
+const INTERNAL_FIELDS = new Set(['isOverdue', 'offsetReadAt']);
+
+/**
+ * @param {object} report
+ * @returns {unknown} what `--json` prints
+ */
+const withoutInternalFields = (report) =>
+  JSON.parse(JSON.stringify(report, (name, value) => (INTERNAL_FIELDS.has(name) ? undefined : value)));
+
+module.exports = { withoutInternalFields };
