@@ -90,7 +90,7 @@ describe('doctor with a standalone Redis', () => {
 
   it('names the commands that an ACL user lacks', async () => {
     const narrow = await as('narrow');
-    assertFinding(narrow, 'commands-denied', 'failure', /user narrow .*: ZPOPMIN, EVAL/);
+    assertFinding(narrow, 'commands-denied', 'failure', /user narrow .*: ZPOPMIN Extend/);
     const reader = await as('reader');
     assertFinding(reader, 'commands-denied', 'failure', /SET, .*DEL/);
     for (const user of ['no-multi', 'no-exec']) {
@@ -153,7 +153,7 @@ describe('doctor with a standalone Redis', () => {
     const renamed = await startRedis({ args: ['rename-command KEYS ""', 'rename-command EVAL hidden'] });
     t.after(() => renamed.stop());
     const report = await examine(environment(renamed));
-    assertFinding(report, 'commands-failed', 'failure', /: EVAL, KEYS \(ERR unknown command.*rename-command/);
+    assertFinding(report, 'commands-failed', 'failure', /: KEYS \(ERR unknown command .keys.*rename-command/);
     assert.ok(!report.findings.some(({ id }) => id === 'commands-allowed'));
     assert.equal(report.works, false);
   });

@@ -163,7 +163,7 @@ const NODE_CASES = {
   "the ACL user's name is unknown": [
     (f) => {
       f.nodes[0].user = undefined;
-      f.nodes[0].denied.push('EVAL');
+      f.nodes[0].denied.push('ZPOPMIN');
     },
     ['commands-denied', 'failure', /denies this user commands/]
   ],

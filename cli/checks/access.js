@@ -5,6 +5,7 @@ const { DOCS } = require('../shared/docs');
 const { advisory, appFailure, ok, warning } = require('./finding');
 const { isCluster } = require('../facts/server-state');
 const { requirePasswordAdvice } = require('./password-advice');
+const { checkScripts, withoutEval } = require('./scripts');
 
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('./types').Finding} Finding */
@@ -61,7 +62,7 @@ function checkSentinelAccess({ address, denied, subscribed }) {
  * @param {import('../facts/types').NodeFacts} node whose commands were tried
  * @returns {Finding[]}
  */
-function checkCommands({ address, user, denied, databaseDenied, keysDenied, countersLack, failed, write }) {
+function checkCommands({ address, user, denied, databaseDenied, keysDenied, failed, write }) {
   const findings = [];
   if (databaseDenied) {
     findings.push(
@@ -73,11 +74,12 @@ function checkCommands({ address, user, denied, databaseDenied, keysDenied, coun
     );
   }
 
-  if (denied.length > 0) {
+  const needed = withoutEval(denied);
+  if (needed.length > 0) {
     findings.push(
       appFailure(
         'commands-denied',
-        `${address} denies ${userText(user)} commands that the apps need: ${denied.join(', ')}`,
+        `${address} denies ${userText(user)} commands that the apps need: ${needed.join(', ')}`,
         `Extend the user's ACL rule. For a complete rule, see ${DOCS}/operations.md`
       )
     );
@@ -93,23 +95,13 @@ function checkCommands({ address, user, denied, databaseDenied, keysDenied, coun
     );
   }
 
-  if (countersLack?.length) {
-    findings.push(
-      advisory(
-        'counters-denied',
-        `${address} denies ${userText(user)} the script or the key of the call counters, ` +
-          'so a lost connection can make a call count twice',
-        `Add ${countersLack.join(' ')} to the user's ACL rule, and restart the apps.`
-      )
-    );
-  }
-
   // A failed write has its own finding, `write-refused`.
-  if (failed && write === 'OK') {
+  const failing = withoutEval(failed?.names ?? []);
+  if (failing.length > 0 && write === 'OK') {
     findings.push(
       appFailure(
         'commands-failed',
-        `${address} fails commands that the apps need: ${failed.names.join(', ')} (${failed.message})`,
+        `${address} fails commands that the apps need: ${failing.join(', ')} (${failed?.message})`,
         'The apps need these commands under their standard names, and transactions on several keys. ' +
           'Check for rename-command in redis.conf, or for a proxy or sharded service that does not support them.'
       )
@@ -143,8 +135,9 @@ function checkClientCommands({ address, user, deniedAtParting = [] }) {
 function checkNodeAccess({ nodes, configuration }) {
   return nodes.flatMap((node) => {
     if (node.write === undefined || isCluster(node)) return [];
-    const findings = checkCommands(node);
-    if (findings.length > 0 || node.write !== 'OK') return findings;
+    const problems = checkCommands(node);
+    const findings = [...problems, ...checkScripts(node, userText(node.user))];
+    if (problems.length > 0 || node.write !== 'OK') return findings;
     if (configuration.mode === 'sentinel') findings.push(...checkClientCommands(node));
     return [
       ...findings,

@@ -21,6 +21,7 @@ function everyCommand(key) {
     ['set', text, WRITTEN, 'EX', String(EXPIRY_SECONDS)],
     ...['get', 'incr', 'decr', 'exists', 'ttl'].map((name) => [name, text]),
     ['hset', hash, 'f', '1'],
+    ['hsetnx', hash, 'f', '1'],
     ['hmset', hash, 'f', '1'],
     ['hgetall', hash],
     ['hmget', hash, 'f'],
@@ -142,6 +143,17 @@ async function tryTransaction(client, prefix) {
 const namesIn = (outcomes) => [...new Set(outcomes.map(({ name }) => name.toUpperCase()))];
 
 /**
+ * Only the helpers' path without scripts sends HSETNX.
+ * @param {Outcome[]} outcomes
+ * @param {Outcome[]} [onRecords] the outcomes of RECORDS_TEST
+ * @returns {Outcome[]} those that matter on this server
+ */
+function relevant(outcomes, onRecords = []) {
+  const lacksScripts = [...outcomes, ...onRecords].some(({ name, error }) => error && RECORD_COMMANDS.includes(name));
+  return lacksScripts ? outcomes : outcomes.filter(({ name }) => name !== 'hsetnx');
+}
+
+/**
  * Runs each command that the apps need, and reports those that fail.
  * @param {any} client
  * @param {any} options of the app
@@ -150,12 +162,13 @@ async function tryCommands(client, options) {
   const prefix = `jambonz:doctor:${randomUUID()}`;
   const commands = [...everyCommand(prefix), ...commandsFor(options)];
   const run = (/** @type {string[]} */ [name, ...args]) => outcomeOf(name, client.call(name, ...args));
-  const [outcomes, onRecords] = await Promise.all(
+  const [all, onRecords] = await Promise.all(
     [commands, RECORDS_TEST].map((list) => Promise.all(list.map(run)))
   );
+  const outcomes = relevant(all, onRecords);
 
   // If a command is denied on its own, it would also abort the transaction and hide whether MULTI is allowed.
-  const transaction = outcomes.some(({ error }) => isDenied(error))
+  const transaction = outcomes.some(({ name, error }) => name !== 'eval' && isDenied(error))
     ? client.multi().exec()
     : tryTransaction(client, prefix);
   const facts = factsOf([...outcomes, await outcomeOf('multi, exec', transaction)]);
@@ -182,7 +195,7 @@ async function queueCommands(client) {
   const outcomes = errors
     .filter((/** @type {Error} */ { message }) => /^(?:NOPERM|ERR unknown command)/.test(message))
     .map((/** @type {any} */ error) => ({ name: error.command?.name ?? 'multi', error }));
-  return namesIn(outcomes);
+  return namesIn(relevant(outcomes));
 }
 
 /**
@@ -194,11 +207,14 @@ async function queueCommands(client) {
 async function tryCommandsOf(client, user, options) {
   const commands = [...everyCommand('jambonz:doctor:dry'), ...commandsFor(options), ['multi'], ['exec']];
   const ask = async (/** @type {string[]} */ [name, ...args]) => {
-    const reply = await client.call('acl', 'dryrun', user, name, ...args);
-    return reply === 'OK' ? { name } : { name, error: { message: `NOPERM ${reply}` } };
+    const { reply, error } = await outcomeOf(name, client.call('acl', 'dryrun', user, name, ...args));
+    // ACL DRYRUN does not find a renamed command.
+    if (error && name !== 'eval') throw error;
+    return error || reply === 'OK' ? { name, error } : { name, error: { message: `NOPERM ${reply}` } };
   };
-  const { denied, keysDenied, databaseDenied } = factsOf(await Promise.all(commands.map(ask)));
-  const countersLack = rulesThatCountersLack(denied, await Promise.all(RECORDS_TEST.map(ask)));
+  const [outcomes, onRecords] = await Promise.all([commands, RECORDS_TEST].map((list) => Promise.all(list.map(ask))));
+  const { denied, keysDenied, databaseDenied } = factsOf(relevant(outcomes, onRecords));
+  const countersLack = rulesThatCountersLack(denied, onRecords);
   return { user, denied, keysDenied, databaseDenied, countersLack };
 }
 
@@ -222,7 +238,8 @@ function factsOf(outcomes) {
   );
 
   const failed = outcomes.filter(({ error }) => error && !isDenied(error));
-  const [firstFailure] = failed;
+  // The apps work without EVAL, so the error of any other command matters more.
+  const firstFailure = failed.find(({ name }) => name !== 'eval') ?? failed[0];
   return {
     denied: namesIn(denied),
     keysDenied: mentions(KEY_DENIED),

@@ -4,6 +4,7 @@
 
 const { advisory, failoverFailure } = require('../finding');
 const { counted } = require('../../terminal/text');
+const { lacksScriptsAsMaster, withoutEval } = require('../scripts');
 
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../../facts/types').NodeFacts} NodeFacts */
@@ -121,10 +122,12 @@ function checkClients(node, { address, clients = 0, denied, failed, keysDenied }
 
   const known = [...denied, ...(failed?.names ?? [])];
   const lacking = keysDenied ? [] : unavailable.filter((name) => !known.includes(name));
-  if (lacking.length > 0) {
+  const needed = withoutEval(lacking);
+  if (needed.length > 0) {
     const advice = `Give it the ACL rules and the rename-command lines of ${address}.`;
-    findings.push(rejects(node, `reject commands that the apps need: ${lacking.join(', ')}`, advice));
+    findings.push(rejects(node, `reject commands that the apps need: ${needed.join(', ')}`, advice));
   }
+  if (lacking.includes('EVAL')) findings.push(lacksScriptsAsMaster(node));
   return findings;
 }
 
