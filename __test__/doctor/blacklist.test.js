@@ -73,6 +73,21 @@ inOwnNetwork({ name: "doctor and drachtio's blacklist", file: __filename, setUp:
       assert.doesNotMatch(JSON.stringify(report), /-secret/);
     });
 
+    it('blocks nobody without a key, which does not come from the file if the address does not', async (t) => {
+      const open = await redisFor(t);
+      const { DRACHTIO_BLACKLIST_REDIS_KEY: key, ...address } = addressVariables(open);
+      const options = [`--blacklist-redis-address=${open.host}`, `--blacklist-redis-port=${open.port}`];
+      const drachtio = (env, ...args) =>
+        startAs(t, 'drachtio', { env, args: ['-f', configFile(open), ...args] });
+      const keyless = [await drachtio(address), await drachtio({}, ...options)];
+      const complete = [await drachtio({}), await drachtio(address, `--blacklist-redis-key=${key}`)];
+
+      const { about, findings } = await examine(deployment.env);
+      assert.deepEqual([...keyless, ...complete].map(about), [UNREADABLE, UNREADABLE, [], []]);
+      const { text, advice } = findings.find((one) => one.text.includes(`(process ${keyless[0].pid})`));
+      assert.match(`${text} ${advice}`, /no key.* DRACHTIO_BLACKLIST_REDIS_KEY/);
+    });
+
     it('is reported if its address is another one of a data node', async (t) => {
       const { master, env } = deployment;
       await master.cli('CONFIG', 'SET', 'bind', `${master.host} 127.0.0.2`);

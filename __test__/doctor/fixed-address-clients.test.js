@@ -30,13 +30,18 @@ describe('doctor and clients without Sentinel support', {
 
   it('reports each client that uses a data node directly, whether or not it is connected now', async (t) => {
     const { host, port } = deployment.master;
-    const flags = ['--blacklist-redis-address', host, `--blacklist-redis-port=${port}`];
+    const key = '--blacklist-redis-key=apiban';
+    const flags = ['--blacklist-redis-address', host, `--blacklist-redis-port=${port}`, key];
     const sentinelFlags = [
       `--blacklist-redis-sentinels=${deployment.env.JAMBONES_REDIS_SENTINELS}`,
-      `--blacklist-redis-master=${deployment.name}`
+      `--blacklist-redis-master=${deployment.name}`,
+      key
     ];
     const xml = path.join(temporaryFolder('fixed-address-'), 'drachtio.conf.xml');
-    fs.writeFileSync(xml, `<redis-address>localhost</redis-address><redis-port>${port}</redis-port>`);
+    fs.writeFileSync(
+      xml,
+      `<redis-address>localhost</redis-address><redis-port>${port}</redis-port><redis-key>apiban</redis-key>`
+    );
     const services = [
       await startAs(t, 'mediajam', { env: variablesFor(deployment.replicas[0]) }),
       await startAs(t, 'drachtio', { args: flags }),

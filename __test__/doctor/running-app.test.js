@@ -116,6 +116,29 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
     assert.equal(fs.readFileSync(path.join(cwd, 'loads'), 'utf8'), 'x');
   });
 
+  it('advises --unhandled-rejections=warn for an SBC that lacks it', async (t) => {
+    const FLAG = '--unhandled-rejections=warn';
+    const isAdvised = async (name, args, NODE_OPTIONS = '') => {
+      const files = { 'package.json': JSON.stringify({ name }), 'exporter.js': '' };
+      const { pid } = await startApp(t, ['node', ...args], { ...complete, NODE_OPTIONS }, files);
+      const { findings } = JSON.parse((await runCommand(['doctor', '--pid', pid, '--json'])).stdout);
+      const finding = findings.find(({ id }) => id === 'unhandled-rejections');
+      if (finding) assert.deepEqual([finding.advisory, finding.advice.includes(FLAG)], [true, true]);
+      return finding !== undefined;
+    };
+
+    const results = await Promise.all([
+      isAdvised('sbc-inbound', ['app.js']),
+      // An argument after the script belongs to the app, and the command line overrides the variable.
+      isAdvised('sbc-outbound', ['app.js', FLAG]),
+      isAdvised('sbc-sip-sidecar', ['--unhandled-rejections', 'throw', 'app.js'], FLAG),
+      isAdvised('sbc-inbound', ['app.js'], `--require ./exporter.js ${FLAG}`),
+      isAdvised('sbc-outbound', ['-r', './exporter.js', FLAG, 'app.js']),
+      isAdvised('jambonz-feature-server', ['app.js'])
+    ]);
+    assert.deepEqual(results, [true, true, true, false, false, false]);
+  });
+
   it('trusts the same CAs as the app', async (t) => {
     const { ca, server: own } = await makeCertificates(temporaryFolder('running-app-'));
     const secure = await startRedis({ tls: { ca, ...own } });

@@ -41,8 +41,12 @@ describe('doctor on a server without scripts', { concurrency: true }, () => {
   });
 
   it("can still ask for another user's permissions", async (t) => {
-    const server = await redisFor(t, { args: ['rename-command EVAL ""'], users: ['app on >app ~* +@all -lpop'] });
-    if (/^redis_version:6\./m.test(await server.cli('INFO'))) return t.skip('not applicable without ACL DRYRUN');
+    const server = await redisFor(t, {
+      args: ['rename-command EVAL ""'],
+      users: ['app on >app ~* +@all -lpop']
+    });
+    if (/^redis_version:6\./m.test(await server.cli('INFO')))
+      return t.skip('not applicable without ACL DRYRUN');
     const { client } = await dial({ host: server.host, port: server.port });
     t.after(() => client.disconnect());
     assert.deepEqual((await tryCommandsOf(client, 'app', {})).denied, ['LPOP']);

@@ -24,6 +24,7 @@ const FINDINGS = {
   'nothing-configured': { topic: 'configuration' },
   'pm2-list-outdated': { topic: 'configuration' },
   'tls-switched-off': { topic: 'configuration', harm: 'access' },
+  'unhandled-rejections': { topic: 'configuration', kind: 'design' },
   'unknown-variable': { topic: 'configuration' },
   'unused-variables': { topic: 'configuration', harm: 'tuning', kind: 'design' },
 

@@ -79,13 +79,31 @@ function checkBlacklist({ program, pid, blacklistProblem }, { configuration }) {
 }
 
 /**
+ * @param {import('../facts/types').FixedAddressClient} client
+ * @returns {Finding[]}
+ */
+function checkBlacklistKey({ program, pid, lacksBlacklistKey }) {
+  if (!lacksBlacklistKey) return [];
+  return [
+    warning(
+      'blacklist-unreadable',
+      `${program} (process ${pid}) has no key for its blacklist, so it blocks no address`,
+      'Set the key in the same place as the address: --blacklist-redis-key, DRACHTIO_BLACKLIST_REDIS_KEY or <redis-key>. ' +
+        'If an option or a variable gives the address, drachtio ignores the key in its file. ' +
+        `Then restart drachtio. See ${PAGE}#clients-without-sentinel-support`
+    )
+  ];
+}
+
+/**
  * @param {Facts} facts
  * @returns {Finding[]}
  */
 function checkFixedAddressClients(facts) {
   const findings = (facts.fixedAddressClients ?? []).flatMap((client) => [
     ...(client.route === 'other' ? [] : [checkClient(client, facts)]),
-    ...checkBlacklist(client, facts)
+    ...checkBlacklist(client, facts),
+    ...checkBlacklistKey(client)
   ]);
   for (const { name, count } of facts.nodes.flatMap(({ proxyConnections = [] }) => proxyConnections))
     findings.push(

@@ -6,7 +6,7 @@ const { checkAgreement } = require('./agreement');
 const { checkAppLibrary } = require('./app-library');
 const { checkConfiguration } = require('./configuration');
 const { checkFixedAddressClients } = require('./fixed-address-clients');
-const { checkPm2, withBlindSpots } = require('./local-apps');
+const { checkPm2, checkRejections, withBlindSpots } = require('./local-apps');
 const { checkMemory } = require('./memory');
 const { withMigration } = require('./migration');
 const { checkMonitoredReplica } = require('./monitored-replica');
@@ -34,6 +34,7 @@ function runChecks(facts, planned) {
     ...checkConfiguration(facts),
     ...checkAppLibrary(facts),
     ...checkPm2(facts),
+    ...checkRejections(facts),
     ...checkSentinels(facts, failover.hasLeader),
     ...checkAgreement(facts),
     ...checkMonitoredReplica(facts),

@@ -2,7 +2,8 @@
 
 // Findings about the processes on this machine.
 
-const { warning } = require('./finding');
+const { DOCS } = require('../shared/docs');
+const { advisory, warning } = require('./finding');
 
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('./types').Finding} Finding */
@@ -24,6 +25,24 @@ const checkPm2 = ({ outdatedPm2Apps = [] }) =>
   );
 
 /**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
+function checkRejections({ app }) {
+  if (!app?.endsOnRejection) return [];
+  return [
+    advisory(
+      'unhandled-rejections',
+      'an unhandled rejection ends this app if Redis rejects writes or is away for over a minute',
+      "Add --unhandled-rejections=warn to the app's NODE_OPTIONS, keep the options that it already has, and restart the app. " +
+        "In pm2's cluster mode, use node_args instead. " +
+        'The flag applies to every rejection in the app, and the call counters need a check after such a fault. ' +
+        `See ${DOCS}/production.md#keep-the-sbcs-running`
+    )
+  ];
+}
+
+/**
  * If doctor could not see everything that the app sees, a failure may not apply to the app, and becomes a warning.
  * @param {Facts} facts
  * @param {Finding[]} findings
@@ -42,4 +61,4 @@ function withBlindSpots({ app }, findings) {
   ];
 }
 
-module.exports = { checkPm2, withBlindSpots };
+module.exports = { checkPm2, checkRejections, withBlindSpots };

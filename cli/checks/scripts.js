@@ -30,13 +30,28 @@ function checkScripts({ address, countersLack = [], failed, write }, user) {
   if (countersLack.length > 0) {
     const advice = `Add ${countersLack.join(' ')} to the user's ACL rule, and restart the apps.`;
     return countersLack.includes('+eval')
-      ? [advisory('counters-denied', `${address} denies ${user} EVAL, so ${EVAL_LOSSES}`, `${advice} ${ON_PURPOSE}`)]
-      : [advisory('counters-denied', `${address} denies ${user} a key or a command of the helpers' scripts, so ${RETRY_LOSSES}`, advice)];
+      ? [
+          advisory(
+            'counters-denied',
+            `${address} denies ${user} EVAL, so ${EVAL_LOSSES}`,
+            `${advice} ${ON_PURPOSE}`
+          )
+        ]
+      : [
+          advisory(
+            'counters-denied',
+            `${address} denies ${user} a key or a command of the helpers' scripts, so ${RETRY_LOSSES}`,
+            advice
+          )
+        ];
   }
 
   if (write !== 'OK' || !failed?.names.includes('EVAL')) return [];
-  const advice = 'Check for rename-command in redis.conf, or for a proxy without scripts. Then restart the apps.';
-  return [advisory('counters-denied', `${address} does not run EVAL, so ${EVAL_LOSSES}`, `${advice} ${ON_PURPOSE}`)];
+  const advice =
+    'Check for rename-command in redis.conf, or for a proxy without scripts. Then restart the apps.';
+  return [
+    advisory('counters-denied', `${address} does not run EVAL, so ${EVAL_LOSSES}`, `${advice} ${ON_PURPOSE}`)
+  ];
 }
 
 /**

@@ -148,7 +148,8 @@ async function findFixedAddressClients(facts, options) {
     const program = commandNameOf(pid);
     const blacklist = program === 'drachtio' && isInspectable(pid) ? blacklistOf(pid) : undefined;
     const { runId, problem: blacklistProblem } = blacklist ? await tryBlacklist(blacklist) : {};
-    const client = { program, pid: Number(pid), blacklistProblem };
+    const lacksBlacklistKey = blacklist?.key === '';
+    const client = { program, pid: Number(pid), blacklistProblem, lacksBlacklistKey };
 
     const keys = (await Promise.all(configuredAddresses(pid, blacklist).map(resolved))).flat();
     const used = keys.flatMap((key) => routes.get(key) ?? []);
@@ -161,7 +162,7 @@ async function findFixedAddressClients(facts, options) {
     if (route?.route === 'proxy')
       clients.push({ ...client, ...route, problem: await proxyProblem(fromText(String(route.address))) });
     else if (route) clients.push({ ...client, ...route });
-    else if (blacklistProblem) clients.push({ ...client, route: 'other' });
+    else if (blacklistProblem || lacksBlacklistKey) clients.push({ ...client, route: 'other' });
     // A process that has just exited cannot be inspected either. It has no command line, and is left out.
     else if (!isInspectable(pid) && !client.program.endsWith('-cli') && commandLineOf(pid).length > 0)
       clients.push({

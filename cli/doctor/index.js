@@ -11,6 +11,7 @@ const { findFixedAddressClients, isProxyExamined } = require('./fixed-address-cl
 const { findOutdatedPm2Apps } = require('./pm2');
 const { adoptProcessEnv, inspectApp } = require('./running-app');
 const { compareWithApp } = require('./running-app/blind-spots');
+const { endsOnRejection } = require('./running-app/unhandled-rejections');
 const { toText } = require('./report');
 const { withoutInternalFields } = require('./report/json');
 
@@ -52,7 +53,8 @@ const OPTIONS = /** @type {const} */ ({
  */
 async function examine({ failover }, app, onProgress) {
   const { facts, options } = await (failover ? collect : collectForApps)(process.env, onProgress, app?.pid);
-  if (app) facts.app = await compareWithApp(app, facts, options);
+  if (app)
+    facts.app = { ...(await compareWithApp(app, facts, options)), endsOnRejection: endsOnRejection(app) };
   facts.configuration.isProxy = isProxyExamined(facts);
   facts.fixedAddressClients = await findFixedAddressClients(facts, options);
   facts.outdatedPm2Apps = findOutdatedPm2Apps(facts, app?.pid);

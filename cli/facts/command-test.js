@@ -149,7 +149,9 @@ const namesIn = (outcomes) => [...new Set(outcomes.map(({ name }) => name.toUppe
  * @returns {Outcome[]} those that matter on this server
  */
 function relevant(outcomes, onRecords = []) {
-  const lacksScripts = [...outcomes, ...onRecords].some(({ name, error }) => error && RECORD_COMMANDS.includes(name));
+  const lacksScripts = [...outcomes, ...onRecords].some(
+    ({ name, error }) => error && RECORD_COMMANDS.includes(name)
+  );
   return lacksScripts ? outcomes : outcomes.filter(({ name }) => name !== 'hsetnx');
 }
 
@@ -212,7 +214,9 @@ async function tryCommandsOf(client, user, options) {
     if (error && name !== 'eval') throw error;
     return error || reply === 'OK' ? { name, error } : { name, error: { message: `NOPERM ${reply}` } };
   };
-  const [outcomes, onRecords] = await Promise.all([commands, RECORDS_TEST].map((list) => Promise.all(list.map(ask))));
+  const [outcomes, onRecords] = await Promise.all(
+    [commands, RECORDS_TEST].map((list) => Promise.all(list.map(ask)))
+  );
   const { denied, keysDenied, databaseDenied } = factsOf(relevant(outcomes, onRecords));
   const countersLack = rulesThatCountersLack(denied, onRecords);
   return { user, denied, keysDenied, databaseDenied, countersLack };

@@ -277,12 +277,14 @@ export interface FixedAddressClient {
   problem?: string;
   /** Why drachtio cannot read its blacklist. */
   blacklistProblem?: string;
+  /** The settings of drachtio name a server for the blacklist, but no key. */
+  lacksBlacklistKey?: boolean;
 }
 
 export interface Facts {
   fixedAddressClients?: FixedAddressClient[];
   /** The process that `--pid` selected. */
-  app?: { pid: number; blindSpots: BlindSpot[]; library?: AppLibrary };
+  app?: { pid: number; blindSpots: BlindSpot[]; library?: AppLibrary; endsOnRejection?: boolean };
   outdatedPm2Apps?: OutdatedPm2App[];
   configuration: ConfigurationFacts;
   client?: ClientFacts;

@@ -1,7 +1,7 @@
 'use strict';
 
 /** These fields of facts and findings serve only doctor itself. Programs may rely on all others. */
-const INTERNAL_FIELDS = new Set(['isOverdue', 'offsetReadAt']);
+const INTERNAL_FIELDS = new Set(['endsOnRejection', 'isOverdue', 'lacksBlacklistKey', 'offsetReadAt']);
 
 /**
  * @param {object} report

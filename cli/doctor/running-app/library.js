@@ -63,4 +63,4 @@ function findOtherLibrary(app) {
   return name === OURS ? 'not-loaded' : 'unknown';
 }
 
-module.exports = { findOtherLibrary };
+module.exports = { findOtherLibrary, foldersOf };
