@@ -7,6 +7,8 @@ const { describe, it } = require('node:test');
 const { runChecks } = require('../../cli/checks');
 const { OpenProblems } = require('../../cli/doctor/watch/open-problems');
 const { healthyFacts } = require('../support/doctor-facts');
+const { NODE_CASES } = require('../support/doctor-node-cases');
+const { SENTINEL_CASES } = require('../support/doctor-sentinel-cases');
 const { stopServer } = require('./reports');
 
 const GB = 2 ** 30;
@@ -90,6 +92,31 @@ describe('doctor --watch', () => {
     assert.match(texts[0], /^warning: replica .* 6 s behind[^\n]*$/);
     assert.equal(texts[1], '');
     assert.match(texts[2], /^warning: replica .* 16 s behind[^\n]*$/);
+  });
+
+  it('follows a problem whose text names no server', () => {
+    const [first, second] = [lags(6, 6), lags(0, 16)].map((change) => {
+      const facts = healthyFacts();
+      change(facts);
+      return {
+        facts,
+        findings: runChecks(facts).map((one) => ({ ...one, text: one.text.replaceAll(':6379', '') }))
+      };
+    });
+    const resolved = new OpenProblems(first).update(second).filter((line) => line.startsWith('resolved: '));
+    assert.equal(resolved.length, 1);
+    assert.match(resolved[0], /replica 10\.0\.0\.2 /);
+  });
+
+  it('knows the server of each problem that names one', () => {
+    for (const [change] of Object.values({ ...NODE_CASES, ...SENTINEL_CASES })) {
+      const facts = healthyFacts();
+      change(facts);
+      for (const { id, level, text, servers = [] } of runChecks(facts)) {
+        const isNamed = level !== 'ok' && id !== 'no-sentinel' && /10\.0\.0\.\d:\d/.test(text);
+        if (isNamed) assert.ok(text.includes(servers[0]), `${id}: ${text}`);
+      }
+    }
   });
 
   it('reports each problem of a stopped server as resolved when it is back', () => {

@@ -1,5 +1,7 @@
 'use strict';
 
+const { describeFailure } = require('../../cli/connection/failure');
+
 /** @typedef {import('../../cli/facts/types').Facts} Facts */
 
 const MASTER = '10.0.0.1:6379';
@@ -165,6 +167,6 @@ function standaloneFacts() {
  * @param {string} code
  * @returns {import('../../cli/connection/types').Reach} of a connection that has failed with this error
  */
-const failedReach = (code, message = 'no') => ({ ok: false, ms: 3, code, message });
+const failedReach = (code, message = 'no') => ({ ok: false, ms: 3, ...describeFailure({ code, message }) });
 
 module.exports = { failedReach, healthyFacts, standaloneFacts };

@@ -1,6 +1,6 @@
 'use strict';
 
-const down = (/** @type {string} */ code, message = 'no') => ({ ok: false, ms: 3, code, message });
+const { failedReach: down } = require('./doctor-facts');
 
 /** Makes the client reject the master's certificate, and sets what Node.js reports about it. */
 const refused = (/** @type {any} */ facts, /** @type {object} */ certificate) => {
@@ -75,7 +75,11 @@ const NODE_CASES = {
     ['versions-differ', 'warning', /6\.2\.5/]
   ],
   'writes get no reply': [
-    (f) => Object.assign(f.nodes[0], { write: 'SET was sent: no reply within 3000 ms (busy)' }),
+    (f) =>
+      Object.assign(f.nodes[0], {
+        write: 'SET was sent: no reply within 3000 ms (busy)',
+        isWriteUnanswered: true
+      }),
     ['write-refused', 'failure', /does not reply to writes.*CLIENT UNPAUSE/]
   ],
   'the disk is full': [

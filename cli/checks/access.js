@@ -2,7 +2,7 @@
 
 const { fromText, isLoopback } = require('../shared/address');
 const { DOCS } = require('../shared/docs');
-const { advisory, appFailure, ok, warning } = require('./finding');
+const { about, aboutEach, advisory, appFailure, ok, warning } = require('./finding');
 const { isCluster } = require('../facts/server-state');
 const { requirePasswordAdvice } = require('./password-advice');
 const { checkScripts, withoutEval } = require('./scripts');
@@ -133,7 +133,7 @@ function checkClientCommands({ address, user, deniedAtParting = [] }) {
  * @returns {Finding[]}
  */
 function checkNodeAccess({ nodes, configuration }) {
-  return nodes.flatMap((node) => {
+  return aboutEach(nodes, (node) => {
     if (node.write === undefined || isCluster(node)) return [];
     const problems = checkCommands(node);
     const findings = [...problems, ...checkScripts(node, userText(node.user))];
@@ -154,9 +154,9 @@ function checkNodeAccess({ nodes, configuration }) {
  * @returns {Finding[]}
  */
 function checkDiagnosticAccess({ nodes, configuration }) {
-  return nodes
-    .filter(({ unseen }) => unseen.length > 0)
-    .map(({ address, unseen }) => {
+  return aboutEach(
+    nodes.filter(({ unseen }) => unseen.length > 0),
+    ({ address, unseen }) => {
       if (configuration.mode !== 'sentinel' || !unseen.includes('INFO'))
         return ok('node-denied', diagnosticsDeniedText(address, unseen));
       return advisory(
@@ -166,7 +166,8 @@ function checkDiagnosticAccess({ nodes, configuration }) {
           'and this report is less complete',
         "Add +info to the user's ACL rule."
       );
-    });
+    }
+  );
 }
 
 /** @param {{address: string, reach: import('../connection/types').Reach}} server */
@@ -187,11 +188,14 @@ function checkPasswords({ configuration, nodes, sentinels }) {
   const openNodes = nodes.filter(isExposed);
   if (openNodes.length > 0 && !configuration.password) {
     findings.push(
-      warning(
-        'no-password',
-        openText(openNodes),
-        'Anyone who can reach the port can read and change all call data. ' +
-          `Give the apps a password, and ${requirePasswordAdvice(configuration, false)}`
+      about(
+        openNodes,
+        warning(
+          'no-password',
+          openText(openNodes),
+          'Anyone who can reach the port can read and change all call data. ' +
+            `Give the apps a password, and ${requirePasswordAdvice(configuration, false)}`
+        )
       )
     );
   }
@@ -199,12 +203,15 @@ function checkPasswords({ configuration, nodes, sentinels }) {
   const openSentinels = sentinels.filter(isExposed);
   if (openSentinels.length > 0 && !configuration.sentinelPassword) {
     findings.push(
-      warning(
-        'sentinel-no-password',
-        `Sentinel ${openText(openSentinels)}`,
-        'Anyone who can reach the port can change the master. ' +
-          'First give every app JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD, ' +
-          `and only then require that password on the Sentinels: ${DOCS}/production.md#a-password-for-the-sentinels`
+      about(
+        openSentinels,
+        warning(
+          'sentinel-no-password',
+          `Sentinel ${openText(openSentinels)}`,
+          'Anyone who can reach the port can change the master. ' +
+            'First give every app JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD, ' +
+            `and only then require that password on the Sentinels: ${DOCS}/production.md#a-password-for-the-sentinels`
+        )
       )
     );
   }
@@ -222,7 +229,7 @@ function checkAccess(facts) {
   const text = 'all Sentinels allow subscriptions, so the client is notified of a failover immediately';
   return [
     ...(isSubscribed ? [ok('subscribed', text)] : []),
-    ...sentinels.flatMap(checkSentinelAccess),
+    ...aboutEach(sentinels, checkSentinelAccess),
     ...checkNodeAccess(facts),
     ...checkDiagnosticAccess(facts),
     ...checkPasswords(facts)

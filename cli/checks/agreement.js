@@ -1,6 +1,6 @@
 'use strict';
 
-const { appFailure, ok, warning } = require('./finding');
+const { about, appFailure, ok, warning } = require('./finding');
 const { isFailoverNear } = require('../facts/server-state');
 const { failoverOutlook } = require('./failover-outlook');
 
@@ -53,15 +53,18 @@ function checkMaster(monitoring, facts) {
 
   const text = `the Sentinels report different masters: ${valuesText(monitoring, named)}`;
   if (isFailoverNear(monitoring)) {
-    return warning('sentinels-disagree', text, failoverOutlook(facts));
+    return about(String(monitoring[0].names), warning('sentinels-disagree', text, failoverOutlook(facts)));
   }
-  return appFailure(
-    'sentinels-disagree',
-    text,
-    'If these are the IP address and the host name of the same server, ' +
-      'use the same "sentinel announce-hostnames" setting on all Sentinels. ' +
-      'Otherwise one Sentinel is partitioned or monitors the wrong server: ' +
-      'check its network and its "sentinel monitor" line.'
+  return about(
+    String(monitoring[0].names),
+    appFailure(
+      'sentinels-disagree',
+      text,
+      'If these are the IP address and the host name of the same server, ' +
+        'use the same "sentinel announce-hostnames" setting on all Sentinels. ' +
+        'Otherwise one Sentinel is partitioned or monitors the wrong server: ' +
+        'check its network and its "sentinel monitor" line.'
+    )
   );
 }
 
@@ -75,11 +78,14 @@ function checkSettings(monitoring) {
     const value = (/** @type {SentinelFacts} */ { master }) => master?.[field];
     if (agree(detailed, value)) return [];
     return [
-      warning(
-        'sentinel-settings-differ',
-        `the Sentinels differ in ${name}: ${valuesText(detailed, value)}`,
-        'Any Sentinel may lead a failover, so give them all the same settings with SENTINEL SET. ' +
-          'If only the numbers of servers differ, run this command again in a minute.'
+      about(
+        detailed,
+        warning(
+          'sentinel-settings-differ',
+          `the Sentinels differ in ${name}: ${valuesText(detailed, value)}`,
+          'Any Sentinel may lead a failover, so give them all the same settings with SENTINEL SET. ' +
+            'If only the numbers of servers differ, run this command again in a minute.'
+        )
       )
     ];
   });

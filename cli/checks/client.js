@@ -1,7 +1,7 @@
 'use strict';
 
 const { errorCodeUrl } = require('../shared/docs');
-const { appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
+const { about, appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
 const { counted } = require('../terminal/text');
 const { messageWithCode } = require('../../lib/errors');
 const { areAllUnreachable, onlineReplicas } = require('../facts/server-state');
@@ -22,7 +22,7 @@ const MAX_CLOCK_OFFSET_MS = 2000;
  * @param {Finding[]} others the findings about the servers and the configuration
  * @returns {Finding[]}
  */
-function checkClient({ client, sentinels, configuration }, others) {
+function checkClient({ client, nodes, sentinels, configuration }, others) {
   if (!client) return [];
   const { error } = client;
 
@@ -47,10 +47,12 @@ function checkClient({ client, sentinels, configuration }, others) {
       `a client with these settings is ready after ${rounded(client.readyAfter ?? 0)} ms, on ${client.node}`
     ),
     ...(client.needless ?? []).map((message) => {
-      const isSentinel = sentinels.some(({ address }) => message.includes(address));
+      // The client's warning has no property for its server.
+      const named = [...sentinels, ...nodes].filter(({ address }) => message.includes(address));
+      const isSentinel = sentinels.some((sentinel) => named.includes(sentinel));
       const { password } = credentialVariables(configuration, isSentinel);
       const advice = `Either ${requirePasswordAdvice(configuration, isSentinel, password)}`;
-      return warning('password-not-needed', message, advice);
+      return about(named, warning('password-not-needed', message, advice));
     })
   ];
 }
@@ -65,11 +67,14 @@ function checkWaitReplicas({ nodes, configuration: { waitReplicas = 0 } }) {
   const online = onlineReplicas(master);
   if (online === undefined || online >= waitReplicas) return [];
   return [
-    appFailure(
-      'wait-replicas-not-met',
-      `JAMBONES_REDIS_WAIT_REPLICAS is ${waitReplicas}, ` +
-        `and ${master.address} has ${counted(online, 'replica')} online: the apps' writes fail`,
-      'Restore the replicas, or lower JAMBONES_REDIS_WAIT_REPLICAS.'
+    about(
+      master.address,
+      appFailure(
+        'wait-replicas-not-met',
+        `JAMBONES_REDIS_WAIT_REPLICAS is ${waitReplicas}, ` +
+          `and ${master.address} has ${counted(online, 'replica')} online: the apps' writes fail`,
+        'Restore the replicas, or lower JAMBONES_REDIS_WAIT_REPLICAS.'
+      )
     )
   ];
 }
@@ -83,10 +88,13 @@ function checkRoundTrips({ nodes }) {
   if (slow.length === 0) return [];
   const list = slow.map(({ address, rtt = 0 }) => `${rounded(rtt)} ms to ${address}`).join(', ');
   return [
-    warning(
-      'round-trip',
-      `slow network: a round trip takes ${list}`,
-      'This delays every step of a phone call. Run Redis closer to the apps.'
+    about(
+      slow,
+      warning(
+        'round-trip',
+        `slow network: a round trip takes ${list}`,
+        'This delays every step of a phone call. Run Redis closer to the apps.'
+      )
     )
   ];
 }
@@ -123,12 +131,15 @@ function checkClocks({ nodes, sentinels }) {
   const isLocalClockWrong =
     clocks.length > 1 && Math.max(...offsets) - Math.min(...offsets) < MAX_CLOCK_OFFSET_MS;
   return [
-    warning(
-      'clock',
-      isLocalClockWrong
-        ? `this machine's clock is ${durationText(offsets[0])} ${offsets[0] < 0 ? 'ahead of' : 'behind'} that of all servers`
-        : `clocks differ from this machine's: ${list}`,
-      'Run NTP on all machines. Otherwise keys expire too early or too late after a failover.'
+    about(
+      isLocalClockWrong ? [] : wrong,
+      warning(
+        'clock',
+        isLocalClockWrong
+          ? `this machine's clock is ${durationText(offsets[0])} ${offsets[0] < 0 ? 'ahead of' : 'behind'} that of all servers`
+          : `clocks differ from this machine's: ${list}`,
+        'Run NTP on all machines. Otherwise keys expire too early or too late after a failover.'
+      )
     )
   ];
 }

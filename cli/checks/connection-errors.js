@@ -51,13 +51,12 @@ const ADVICE_BY_CODE = {
 };
 
 /**
- * @param {string} message of the error
+ * @param {Reach['tlsFault']} fault
  * @param {Context} context
  */
-function tlsAdvice(message, { configuration, isTlsFailure }) {
-  if (/certificate ?required|client certificate/i.test(message))
-    return clientCertificateAdvice(configuration);
-  if (/not valid for name/.test(message)) return certificateNameAdvice(configuration);
+function tlsAdvice(fault, { configuration, isTlsFailure }) {
+  if (fault === 'client-certificate') return clientCertificateAdvice(configuration);
+  if (fault === 'name') return certificateNameAdvice(configuration);
   return isTlsFailure
     ? 'The TLS finding names the check that failed.'
     : `Certificate requirements: ${DOCS}/operations.md`;
@@ -116,14 +115,14 @@ function announceAdvice({ announcedBy, configuration }) {
  * @param {Reach} reach of a failed connection
  * @param {Context} context
  */
-function connectionAdvice({ code = '', message = '', dropped, holders }, context) {
+function connectionAdvice({ code = '', message = '', failedStep, tlsFault, dropped, holders }, context) {
   const { address, speaksTls, announcedBy, isHostReached, isMaster, isMasterStopped } = context;
   if (holders) {
     const advice =
       'Stop the app with the most connections first, because the server accepts no new ones. ' +
       `On the server, "ss -tn src :${fromText(address).port}" lists all connections. ` +
       'Then raise maxclients and the open file limit.';
-    return /TLS/.test(message)
+    return failedStep === 'tls'
       ? `${PROXY_ADVICE} Otherwise maxclients is the likely cause. ${advice}`
       : advice;
   }
@@ -134,7 +133,7 @@ function connectionAdvice({ code = '', message = '', dropped, holders }, context
     return `${open} The address may also belong to the servers' private network. ${announceAdvice(context)}`;
   }
 
-  if (code === 'ETIMEDOUT' && /\b(?:connected|hang|hung)\b/.test(message)) {
+  if (code === 'ETIMEDOUT' && failedStep === 'login') {
     return (
       'The host accepts connections, but the process does not reply. ' +
       (isMaster
@@ -144,7 +143,7 @@ function connectionAdvice({ code = '', message = '', dropped, holders }, context
     );
   }
 
-  if (announcedBy && UNREACHABLE_CODE.test(code) && !/TLS handshake/.test(message)) {
+  if (announcedBy && UNREACHABLE_CODE.test(code) && failedStep !== 'tls') {
     const firewall = isHostReached ? 'a firewall rejects this machine, or ' : '';
     return (
       `The Sentinels can reach the server, so ${firewall}its announced address is not reachable from here. ` +
@@ -154,7 +153,7 @@ function connectionAdvice({ code = '', message = '', dropped, holders }, context
 
   if (speaksTls) return enableTlsAdvice(context);
   if (code === 'ERR_REDIS_AUTH') return credentialAdvice(message, context);
-  if (code === 'ERR_REDIS_TLS' || /TLS handshake/.test(message)) return tlsAdvice(message, context);
+  if (code === 'ERR_REDIS_TLS' || failedStep === 'tls') return tlsAdvice(tlsFault, context);
   if (/\bBUSY\b/.test(message))
     return (
       'SCRIPT KILL stops the script. ' +
@@ -185,12 +184,13 @@ const connectionCountsText = (counts) =>
  * @param {Reach} reach of a failed connection
  * @param {string[]} speaksTls the addresses of servers that expect TLS, but were contacted in plain text
  */
-function connectionErrorText(address, { message = '', code, dropped, holders }, speaksTls) {
+function connectionErrorText(address, { message = '', code, failedStep, dropped, holders }, speaksTls) {
   if (holders) {
-    const cause = /TLS/.test(message)
-      ? 'it closes new connections before the TLS handshake, ' +
-        'which happens behind a proxy without a backend or when maxclients is reached'
-      : 'maxclients is reached';
+    const cause =
+      failedStep === 'tls'
+        ? 'it closes new connections before the TLS handshake, ' +
+          'which happens behind a proxy without a backend or when maxclients is reached'
+        : 'maxclients is reached';
     const seen = holders.length > 0 ? connectionCountsText(holders) : 'none';
     return `${cause}. Connections visible from this machine: ${seen}`;
   }
@@ -198,8 +198,7 @@ function connectionErrorText(address, { message = '', code, dropped, holders }, 
   if (dropped) return `packets from ${dropped.from} are dropped, or the host is down (${code})`;
   if (speaksTls.includes(address)) return 'it expects TLS';
   // The client's message suggests TLS, which doctor has already tried.
-  if (code === 'ECONNRESET' && !/handshake/.test(message))
-    return `it closes the connection without a reply (${code})`;
+  if (code === 'ECONNRESET' && !failedStep) return `it closes the connection without a reply (${code})`;
 
   const reason = message
     .replace(`${address}: `, '')

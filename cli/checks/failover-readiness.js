@@ -3,7 +3,7 @@
 // Settings that make a failover slow or fragile. The folder failover/ decides whether one would work.
 
 const { fromText, isLoopback } = require('../shared/address');
-const { advisory, ok, warning } = require('./finding');
+const { about, advisory, ok, warning } = require('./finding');
 const { counted } = require('../terminal/text');
 const { nameArgument } = require('./commands');
 const { isSentinel, majorityOf } = require('./majority');
@@ -126,12 +126,15 @@ function checkSyncDelay({ nodes }) {
   if (delayed.length === 0) return [];
   const seconds = Math.max(...delayed.map(({ syncDelay = 0 }) => syncDelay));
   return [
-    advisory(
-      'sync-delay',
-      `repl-diskless-sync-delay ${seconds} on ${delayed.map(({ address }) => address).join(', ')}: ` +
-        `after a failover, the master may have no replica for ${seconds} s, ` +
-        'which stops writes under waitReplicas or min-replicas-to-write',
-      `Run CONFIG SET repl-diskless-sync-delay ${SYNC_DELAY_SECONDS} and CONFIG REWRITE on every node.`
+    about(
+      delayed,
+      advisory(
+        'sync-delay',
+        `repl-diskless-sync-delay ${seconds} on ${delayed.map(({ address }) => address).join(', ')}: ` +
+          `after a failover, the master may have no replica for ${seconds} s, ` +
+          'which stops writes under waitReplicas or min-replicas-to-write',
+        `Run CONFIG SET repl-diskless-sync-delay ${SYNC_DELAY_SECONDS} and CONFIG REWRITE on every node.`
+      )
     )
   ];
 }

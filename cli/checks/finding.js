@@ -59,6 +59,26 @@ const consequenceIf = (isConsequence, finding) =>
   isConsequence ? { ...finding, consequence: true } : finding;
 
 /**
+ * Records which servers have a problem, so that `--watch` can follow it while its text changes.
+ * @param {string | {address: string}[]} subject an address, or several servers
+ * @param {Finding} finding
+ * @returns {Finding}
+ */
+const about = (subject, finding) => ({
+  ...finding,
+  servers: typeof subject === 'string' ? [subject] : subject.map(({ address }) => address)
+});
+
+/**
+ * @template {{address: string}} Server
+ * @param {Server[]} servers
+ * @param {(server: Server) => Finding | Finding[]} check
+ * @returns {Finding[]} the findings of that check about each server
+ */
+const aboutEach = (servers, check) =>
+  servers.flatMap((server) => [check(server)].flat().map((finding) => about(server.address, finding)));
+
+/**
  * Marks a failure that the apps would not notice in the next failover, but that leaves fewer replicas after it.
  * @param {Finding} failure
  * @returns {Finding}
@@ -69,6 +89,8 @@ const afterwards = (failure) => ({ ...failure, afterwards: true });
 const breaksFailover = (finding) => finding.concerns === 'failover' && !finding.afterwards;
 
 module.exports = {
+  about,
+  aboutEach,
   advisory,
   afterwards,
   appFailure,

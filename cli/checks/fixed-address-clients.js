@@ -2,7 +2,7 @@
 
 // Findings about clients without Sentinel support, such as drachtio, mediajam and redis-cli.
 
-const { appFailure, failoverFailure, ok, warning } = require('./finding');
+const { about, appFailure, failoverFailure, ok, warning } = require('./finding');
 const { counted } = require('../terminal/text');
 const { PAGE } = require('../facts/migration-progress');
 
@@ -101,7 +101,7 @@ function checkBlacklistKey({ program, pid, lacksBlacklistKey }) {
  */
 function checkFixedAddressClients(facts) {
   const findings = (facts.fixedAddressClients ?? []).flatMap((client) => [
-    ...(client.route === 'other' ? [] : [checkClient(client, facts)]),
+    ...(client.route === 'other' ? [] : [about(client.address ?? [], checkClient(client, facts))]),
     ...checkBlacklist(client, facts),
     ...checkBlacklistKey(client)
   ]);

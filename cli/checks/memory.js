@@ -1,7 +1,7 @@
 'use strict';
 
 const { DOCS } = require('../shared/docs');
-const { advisory, consequenceIf, ok, warning } = require('./finding');
+const { aboutEach, advisory, consequenceIf, ok, warning } = require('./finding');
 
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('./types').Finding} Finding */
@@ -118,7 +118,7 @@ function checkMemory(facts) {
   const others = seen.filter(
     (node) => node.role !== 'master' && masters.every((master) => differs(node, master))
   );
-  return [...masters, ...others].flatMap((node) => [
+  return aboutEach([...masters, ...others], (node) => [
     ...checkEviction(node),
     ...checkPersistence(node, facts)
   ]);

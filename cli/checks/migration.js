@@ -1,7 +1,7 @@
 'use strict';
 
 const { PAGE } = require('../facts/migration-progress');
-const { appFailure, consequenceIf, failoverFailure, warning } = require('./finding');
+const { about, appFailure, consequenceIf, failoverFailure, warning } = require('./finding');
 const { hasCandidate, isLost } = require('../facts/server-state');
 const { oldRedisAdvice } = require('./start-order');
 
@@ -140,11 +140,14 @@ function withMigration(facts, findings) {
     /** @type {FindingId[]} */
     const explains = ['node-unreachable', 'no-candidate', 'master-flags'];
     return [
-      appFailure(
-        'old-redis-down',
-        `the old Redis ${stopped.address} is down, but it is still the master, ` +
-          'and failovers are off until redis-native move lock',
-        `${oldRedisAdvice(stopped.copy)} Then run doctor for the next step. See ${PAGE}`
+      about(
+        stopped.address,
+        appFailure(
+          'old-redis-down',
+          `the old Redis ${stopped.address} is down, but it is still the master, ` +
+            'and failovers are off until redis-native move lock',
+          `${oldRedisAdvice(stopped.copy)} Then run doctor for the next step. See ${PAGE}`
+        )
       ),
       ...findings.map((finding) => consequenceIf(explains.includes(finding.id), finding))
     ];
@@ -160,7 +163,7 @@ function withMigration(facts, findings) {
   const advice = `Next: ${next}. See ${PAGE}`;
 
   return [
-    blocks ? failoverFailure('move-unfinished', text, advice) : warning('move-unfinished', text, advice),
+    about(master.move.from ?? [], (blocks ? failoverFailure : warning)('move-unfinished', text, advice)),
     ...findings.map((finding) => consequenceIf(expected.includes(finding.id), finding))
   ];
 }

@@ -4,7 +4,7 @@
 // failover, or if they have made the master its own replica.
 
 const { fromText } = require('../shared/address');
-const { appFailure } = require('./finding');
+const { about, appFailure } = require('./finding');
 const { hasCandidate, isFailoverInProgress, isSameProcess } = require('../facts/server-state');
 const { nameArgument, resetCommand } = require('./commands');
 
@@ -94,10 +94,13 @@ function checkMonitoredReplica(facts) {
     ? 'The Sentinels may promote another node within a minute, so run doctor again before you repair this. '
     : '';
   return [
-    appFailure(
-      'master-is-replica',
-      `the Sentinels report ${nodes[0].address} as the master, but it is a replica ${cause}`,
-      caution + advice
+    about(
+      nodes[0].address,
+      appFailure(
+        'master-is-replica',
+        `the Sentinels report ${nodes[0].address} as the master, but it is a replica ${cause}`,
+        caution + advice
+      )
     )
   ];
 }

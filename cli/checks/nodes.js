@@ -2,7 +2,7 @@
 
 const { fromText } = require('../shared/address');
 const { DOCS } = require('../shared/docs');
-const { appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
+const { about, aboutEach, appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
 const { counted } = require('../terminal/text');
 const { MAX_LAG_SECONDS, lagOf } = require('../facts/replica-lag');
 const {
@@ -282,10 +282,13 @@ function checkLag(address, master, facts) {
   if (lag.silentSeconds) distance += ` and ${lag.silentSeconds} s`;
   else if (lag.isMeasured) distance += ` and more than ${MAX_LAG_SECONDS} s`;
   return [
-    warning(
-      'replica-lags',
-      `replica ${address} is ${distance} behind ${master.address}`,
-      'A failover to this replica would lose those writes. Check its load and the network.'
+    about(
+      address,
+      warning(
+        'replica-lags',
+        `replica ${address} is ${distance} behind ${master.address}`,
+        'A failover to this replica would lose those writes. Check its load and the network.'
+      )
     )
   ];
 }
@@ -350,11 +353,14 @@ function checkVersions(nodes) {
   const versions = new Set(known.map(({ flavour, version }) => `${flavour} ${version}`));
   if (versions.size <= 1) return [];
   return [
-    warning(
-      'versions-differ',
-      `the nodes have different versions: ${known.map(({ address, flavour, version }) => `${address} ${flavour} ${version}`).join(', ')}`,
-      'Use the same version on all nodes. ' +
-        'An older node cannot always load the data of a newer master, so replication may stop after a failover.'
+    about(
+      known,
+      warning(
+        'versions-differ',
+        `the nodes have different versions: ${known.map(({ address, flavour, version }) => `${address} ${flavour} ${version}`).join(', ')}`,
+        'Use the same version on all nodes. ' +
+          'An older node cannot always load the data of a newer master, so replication may stop after a failover.'
+      )
     )
   ];
 }
@@ -366,7 +372,7 @@ function checkVersions(nodes) {
  */
 function checkNodes(facts, successors) {
   const master = facts.nodes.find(({ role }) => role === 'master');
-  const each = facts.nodes.flatMap((node) => {
+  const each = aboutEach(facts.nodes, (node) => {
     if (!node.reach.ok && node.loading) return [checkLoading(node)];
     if (!node.reach.ok) return [unreachable(node, facts, successors.includes(node.address))];
     if (isCluster(node)) return [inClusterMode(node)];

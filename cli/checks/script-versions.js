@@ -2,7 +2,7 @@
 
 // Redis applies min-replicas-to-write to the writes of a script only from 6.0.17 and 6.2.7 on.
 
-const { advisory } = require('./finding');
+const { aboutEach, advisory } = require('./finding');
 
 /** @import { Facts, NodeFacts } from '../facts/types' */
 
@@ -21,9 +21,9 @@ const requiresReplicas = ({ minReplicas, needsReplicas }) => Boolean(minReplicas
  * @returns {import('./types').Finding[]}
  */
 const checkScriptVersions = ({ nodes }) =>
-  nodes
-    .filter((node) => requiresReplicas(node) && exemptsScripts(node))
-    .map(({ address, version }) =>
+  aboutEach(
+    nodes.filter((node) => requiresReplicas(node) && exemptsScripts(node)),
+    ({ address, version }) =>
       advisory(
         'min-replicas-scripts',
         `${address} has version ${version}, in which scripts pass min-replicas-to-write: ` +
@@ -31,6 +31,6 @@ const checkScriptVersions = ({ nodes }) =>
           'and a failover undoes that',
         'Upgrade every node to Redis 6.2.7 or newer. In the series 6.0, the first correct version is 6.0.17.'
       )
-    );
+  );
 
 module.exports = { checkScriptVersions };

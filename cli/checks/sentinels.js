@@ -1,6 +1,6 @@
 'use strict';
 
-const { appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
+const { aboutEach, appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
 const { counted } = require('../terminal/text');
 const { isSentinel, majorityOf, majorityText } = require('./majority');
 const { areAllUnreachable, isLost, isReachedBySentinels, signsOfFailover } = require('../facts/server-state');
@@ -296,9 +296,9 @@ const foreignSentinel = ({ address, names }, { nodes }) =>
 function checkSentinels(facts, hasLeader) {
   const { sentinels, strangers = [] } = facts;
   return [
-    ...strangers.map((sentinel) => foreignSentinel(sentinel, facts)),
+    ...aboutEach(strangers, (sentinel) => foreignSentinel(sentinel, facts)),
     ...checkGroup(facts),
-    ...sentinels.flatMap((sentinel) =>
+    ...aboutEach(sentinels, (sentinel) =>
       sentinel.reach.ok ? checkSentinel(sentinel, facts) : unreachable(sentinel, facts, hasLeader)
     )
   ];

@@ -1,7 +1,7 @@
 'use strict';
 
 const { DOCS } = require('../shared/docs');
-const { advisory, appFailure, ok, warning } = require('./finding');
+const { aboutEach, advisory, appFailure, ok, warning } = require('./finding');
 const { PROXY_ADVICE } = require('./connection-errors');
 const { UNREACHABLE_CODE } = require('../facts/server-state');
 const { certificateNameAdvice, clientCertificateAdvice, untrustedCaAdvice } = require('./settings');
@@ -28,18 +28,18 @@ const RENEWAL_ADVICE =
 
 /**
  * @param {TlsFacts} facts
- * @param {string} clientError
+ * @param {import('../connection/types').Reach['tlsFault']} fault according to the client
  * @param {boolean} isSentinel
  * @param {ConfigurationFacts} configuration
  * @returns {Finding[]}
  */
-function withoutHandshake({ address, failure = '' }, clientError, isSentinel, configuration) {
+function withoutHandshake({ address, failure = '' }, fault, isSentinel, configuration) {
   // Other findings report servers that cannot be reached.
   if (UNREACHABLE_CODE.test(failure)) return [];
 
   const disableTls = isSentinel ? 'set JAMBONES_REDIS_SENTINEL_TLS=0' : 'unset ENABLE_JAMBONES_REDIS_TLS';
   const portAdvice = `connect to its tls-port or ${disableTls}.`;
-  if (/plain[ -]?text/.test(clientError))
+  if (fault === 'plain-text')
     return [appFailure('tls-no-handshake', `${address} uses plain text, not TLS`, `Either ${portAdvice}`)];
   const advice = /CERT/.test(failure)
     ? clientCertificateAdvice(configuration)
@@ -114,7 +114,7 @@ function checkCertificate(facts, reach, isSentinel, configuration) {
   if (!reach?.ok && reach?.code !== 'ERR_REDIS_AUTH') {
     // The handshake failed for a reason that is unrelated to TLS.
     if (reach?.dropped || reach?.holders) return [];
-    if (!facts.ok) return withoutHandshake(facts, reach?.message ?? '', isSentinel, configuration);
+    if (!facts.ok) return withoutHandshake(facts, reach?.tlsFault, isSentinel, configuration);
     const problem = reach?.code === 'ERR_REDIS_TLS' ? explainRejection(facts, configuration) : undefined;
     return problem ? [problem] : [];
   }
@@ -144,7 +144,7 @@ function checkCertificate(facts, reach, isSentinel, configuration) {
  * @returns {Finding[]}
  */
 const checkTls = ({ tls, nodes, sentinels, configuration }) =>
-  tls.flatMap((facts) => {
+  aboutEach(tls, (facts) => {
     const hasAddress = (/** @type {{address: string}} */ { address }) => address === facts.address;
     const sentinel = sentinels.find(hasAddress);
     return checkCertificate(

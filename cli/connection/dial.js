@@ -3,6 +3,7 @@
 const { Redis } = require('../../lib/client/redis');
 const { ConnectionError } = require('../../lib/errors');
 const { toText, translated } = require('../shared/address');
+const { describeFailure } = require('./failure');
 const { connectionOwners, sourceAddressFor } = require('./local-sockets');
 
 /** Long enough for DNS, TCP, TLS and AUTH with a round trip of 300 ms. */
@@ -77,8 +78,11 @@ async function dial(options) {
   } catch (error) {
     client?.disconnect();
 
-    const { code, message } = /** @type {any} */ (error);
-    const reach = { ok: false, ms: performance.now() - start, code, message };
+    const reach = {
+      ok: false,
+      ms: performance.now() - start,
+      ...describeFailure(/** @type {any} */ (error))
+    };
     const server = translated({ host: options.host, port: options.port }, options.natMap);
     return { reach: { ...reach, ...(await diagnose(server, reach)) } };
   }
@@ -99,11 +103,11 @@ function tally(names) {
  * @param {import('./types').Reach} reach of the failed connection
  * @returns {Promise<Partial<import('./types').Reach>>}
  */
-async function diagnose(server, { code, message = '' }) {
-  if (code === 'ETIMEDOUT' && /\bconnecting\b/.test(message))
+async function diagnose(server, { message = '', failedStep, tlsFault }) {
+  if (failedStep === 'connect')
     return { dropped: { from: await sourceAddressFor(server), to: toText(server) } };
   // With TLS, a server at maxclients closes the connection before it can send the error.
-  if (/max number of clients|TLS handshake.*(?:closed|reset)/i.test(message))
+  if (/max number of clients/.test(message) || tlsFault === 'closed')
     return { holders: tally(await connectionOwners(server)) };
   return {};
 }

@@ -9,6 +9,10 @@ export interface Reach {
   ms: number;
   code?: string;
   message?: string;
+  /** The step that has failed, if the error names it. Only a timeout names `connect`. */
+  failedStep?: 'connect' | 'tls' | 'login';
+  /** What the server has done or demanded in the TLS handshake. */
+  tlsFault?: 'client-certificate' | 'name' | 'plain-text' | 'closed';
   /** Set if the TCP connection timed out. */
   dropped?: { from: string; to: string };
   /** Set if `maxclients` is reached: the connections that are visible from this machine. */

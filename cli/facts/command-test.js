@@ -249,7 +249,8 @@ function factsOf(outcomes) {
     keysDenied: mentions(KEY_DENIED),
     databaseDenied: mentions(DATABASE_DENIED),
     failed: firstFailure && { names: namesIn(failed), message: firstFailure.error.message },
-    write: writeResult(outcomes)
+    write: writeResult(outcomes),
+    isWriteUnanswered: outcomes[0].error?.code === 'ERR_REDIS_DEADLINE'
   };
 }
 

@@ -127,9 +127,9 @@ const isCluster = ({ cluster, failed }) =>
  * @param {import('./types').NodeFacts} node
  * @returns {string | undefined} the error code of the test write, or TIMEOUT, unless it was the ACL that denied it
  */
-function writeErrorCode({ write }) {
+function writeErrorCode({ write, isWriteUnanswered }) {
   if (write === undefined || write === 'OK' || write.startsWith('NOPERM')) return undefined;
-  return /no (?:reply|connection) within/.test(write) ? 'TIMEOUT' : write.split(' ')[0];
+  return isWriteUnanswered ? 'TIMEOUT' : write.split(' ')[0];
 }
 
 /**

@@ -189,6 +189,8 @@ export interface NodeFacts {
   failed?: { names: string[]; message: string };
   /** The result of a test write: `OK` or the error message. */
   write?: string;
+  /** The test write has reached its deadline. */
+  isWriteUnanswered?: boolean;
   move?: import('./migration').MigrationFacts;
   /** On a replica that has lost its master during a migration: the address of the old Redis. */
   migratesFrom?: string;

@@ -4,7 +4,7 @@
 // if that quorum, and the majority of all Sentinels that it knows, vote for it (`sentinelGetLeader`).
 
 const { fromText } = require('../../shared/address');
-const { advisory, consequenceIf, failoverFailure, ok, warning } = require('../finding');
+const { about, advisory, consequenceIf, failoverFailure, ok, warning } = require('../finding');
 const { counted } = require('../../terminal/text');
 const { isAvailable, isLost, isResponding } = require('../../facts/server-state');
 const { nameArgument } = require('../commands');
@@ -95,11 +95,14 @@ const deniedVotes = ({ monitoring }, isFatal) =>
     .filter(({ peers }) => !peers?.every(isLost))
     .flatMap(({ address, votesDenied = [] }) =>
       votesDenied.map((denial) =>
-        (isFatal ? failoverFailure : advisory)(
-          'votes-denied',
-          `Sentinel ${address} denies the other Sentinels' user "${denial.user}" ${denial.commands.join(', ')}, ` +
-            'so they cannot get its vote for a failover',
-          `Add ${rulesFor(denial)} to that user's ACL rule on each Sentinel.`
+        about(
+          address,
+          (isFatal ? failoverFailure : advisory)(
+            'votes-denied',
+            `Sentinel ${address} denies the other Sentinels' user "${denial.user}" ${denial.commands.join(', ')}, ` +
+              'so they cannot get its vote for a failover',
+            `Add ${rulesFor(denial)} to that user's ACL rule on each Sentinel.`
+          )
         )
       )
     );
@@ -110,10 +113,13 @@ const deniedVotes = ({ monitoring }, isFatal) =>
  * @param {boolean} isFatal
  */
 const cannotLead = ({ address }, reason, isFatal) =>
-  (isFatal ? failoverFailure : warning)(
-    'quorum-check',
-    `${address} could not lead a failover: ${reason}`,
-    'The Sentinels cannot reach each other: check their ports, credentials and TLS.'
+  about(
+    address,
+    (isFatal ? failoverFailure : warning)(
+      'quorum-check',
+      `${address} could not lead a failover: ${reason}`,
+      'The Sentinels cannot reach each other: check their ports, credentials and TLS.'
+    )
   );
 
 /** @param {Ballot} ballot that is lost */
@@ -181,10 +187,13 @@ function doubtsAbout(won) {
   const findings = voters
     .filter(({ names }) => !names)
     .map(({ address }) =>
-      advisory(
-        'failover-unknown',
-        `Sentinel ${address} may lead a failover, but doctor cannot ask it which replica it would select`,
-        'Make that Sentinel usable from this machine, or run doctor on another one.'
+      about(
+        address,
+        advisory(
+          'failover-unknown',
+          `Sentinel ${address} may lead a failover, but doctor cannot ask it which replica it would select`,
+          'Make that Sentinel usable from this machine, or run doctor on another one.'
+        )
       )
     );
 
@@ -192,12 +201,15 @@ function doubtsAbout(won) {
   const startsAtOnce = (/** @type {Ballot} */ ballot) =>
     !ballot.sentinel.tilt && ballot.voters.filter(({ tilt }) => !tilt).length >= ballot.quorum;
   if (!won.some(startsAtOnce)) {
-    const tilted = voters.filter(({ tilt }) => tilt).map(({ address }) => address);
+    const tilted = voters.filter(({ tilt }) => tilt);
     findings.push(
-      advisory(
-        'failover-unknown',
-        `no failover can start until TILT mode ends on ${tilted.join(', ')}`,
-        'It ends 30 seconds after the last stall or clock jump. Run doctor again then.'
+      about(
+        tilted,
+        advisory(
+          'failover-unknown',
+          `no failover can start until TILT mode ends on ${tilted.map(({ address }) => address).join(', ')}`,
+          'It ends 30 seconds after the last stall or clock jump. Run doctor again then.'
+        )
       )
     );
   }

@@ -3,7 +3,7 @@
 // The new master keeps the replicas that are chained to it. The leader sends it the others that it can reach
 // (`sentinelFailoverReconfNextSlave`). Each of them has to log in again.
 
-const { advisory, afterwards, failoverFailure } = require('../finding');
+const { aboutEach, advisory, afterwards, failoverFailure } = require('../finding');
 const { isAvailable } = require('../../facts/server-state');
 const { roleChangeFailures } = require('./role-change');
 const { replicasSeenBy } = require('./selection');
@@ -92,7 +92,7 @@ function followersOf(successor, leader, scene) {
  * @returns {Finding[]}
  */
 function checkRejoining(successor, successors, scene) {
-  return scene.facts.nodes.flatMap(({ address }) => {
+  return aboutEach(scene.facts.nodes, ({ address }) => {
     const refusal = address === successor ? undefined : refusalOf(successor, address, scene);
     if (!refusal) return [];
     const text = `after a failover, ${address} could not replicate from ${successor}: ${refusal.reason}`;

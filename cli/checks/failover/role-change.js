@@ -2,7 +2,7 @@
 
 // A Sentinel changes a node's role with one transaction (`sentinelSendSlaveOf`), which any of its commands can abort.
 
-const { advisory, afterwards, failoverFailure } = require('../finding');
+const { aboutEach, advisory, afterwards, failoverFailure } = require('../finding');
 const { nameArgument } = require('../commands');
 const { PERMISSIONS, deniedTo, rulesFor } = require('./denials');
 
@@ -51,7 +51,7 @@ function checkPromotion(node, leader, { unchecked }) {
   if (!node?.promotion?.denied) unchecked.add(PERMISSIONS);
   // A Sentinel's connections outlast a password change, but the promotion closes them.
   if (!node?.promotion?.isLoginCurrent) unchecked.add(AUTH_PASS);
-  return node ? roleChangeFailures(node, leader) : [];
+  return aboutEach(node ? [node] : [], (one) => roleChangeFailures(one, leader));
 }
 
 /**
@@ -61,7 +61,7 @@ function checkPromotion(node, leader, { unchecked }) {
  * @returns {Finding[]}
  */
 const checkOtherRoleChanges = ({ facts, masterNode }) =>
-  facts.nodes.flatMap((node) =>
+  aboutEach(facts.nodes, (node) =>
     roleChangeFailures(node).map((failure) =>
       node === masterNode ? afterwards(failure) : advisory(failure.id, failure.text, String(failure.advice))
     )
@@ -79,7 +79,7 @@ function checkRenamed({ facts, masterNode, monitoring }) {
   const isProven = (/** @type {string} */ name) =>
     wasPromoted && nodes.every(({ promotion }) => promotion?.renamed.includes(name));
 
-  return nodes.flatMap(({ address, promotion }) => {
+  return aboutEach(nodes, ({ address, promotion }) => {
     const doubtful = promotion?.renamed.filter((name) => !isProven(name)) ?? [];
     if (doubtful.length === 0) return [];
     return advisory(

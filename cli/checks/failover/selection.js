@@ -3,7 +3,7 @@
 // The leader selects a replica by its own view of them (`sentinelSelectSlave`): the one with the lowest priority
 // number, and then with the highest offset. Offsets change, so each linked replica with that priority may be selected.
 
-const { advisory, consequenceIf, failoverFailure, ok, warning } = require('../finding');
+const { about, advisory, consequenceIf, failoverFailure, ok, warning } = require('../finding');
 const { counted } = require('../../terminal/text');
 const { isAvailable, isLost, lacksInfo } = require('../../facts/server-state');
 const { resetAdvice } = require('../connection-errors');
@@ -207,21 +207,27 @@ function noCandidate({ leader, obstacles }, isGeneral, { facts: { unannounced = 
 
   const condition = isGeneral ? '' : `if Sentinel ${leader.address} leads the failover, `;
   const none = isGeneral ? 'there is none' : 'it knows none';
-  return failoverFailure(
-    'no-candidate',
-    `${condition}no replica can be promoted: ${reasonsText(obstacles) || none}`,
-    remediesText(obstacles) ||
-      (isGeneral ? 'Add a replica (replicaof).' : 'Check that this Sentinel can log in to the master.')
+  return about(
+    isGeneral ? obstacles : [leader, ...obstacles],
+    failoverFailure(
+      'no-candidate',
+      `${condition}no replica can be promoted: ${reasonsText(obstacles) || none}`,
+      remediesText(obstacles) ||
+        (isGeneral ? 'Add a replica (replicaof).' : 'Check that this Sentinel can log in to the master.')
+    )
   );
 }
 
 /** @param {Obstacle} obstacle */
 const outdatedChoice = ({ address, reason, remedy }) =>
-  failoverFailure(
-    'promoted-lacks-data',
-    `the Sentinels would promote ${address} because of its replica-priority or offset, ` +
-      `but it ${reason}, so data would be lost`,
-    remedy
+  about(
+    address,
+    failoverFailure(
+      'promoted-lacks-data',
+      `the Sentinels would promote ${address} because of its replica-priority or offset, ` +
+        `but it ${reason}, so data would be lost`,
+      remedy
+    )
   );
 
 /**
@@ -270,7 +276,7 @@ function describeReplicas(candidates, scene) {
     fit.length > 0 ? [ok('candidates', `${counted(fit.length, 'replica')} can be promoted`)] : [];
   if (lost.length > 0) {
     const text = `${counted(lost.length, 'replica')} cannot be promoted: ${reasonsText(lost)}`;
-    findings.push(warning('replica-lost', text, remediesText(lost)));
+    findings.push(about(lost, warning('replica-lost', text, remediesText(lost))));
   }
   return findings;
 }

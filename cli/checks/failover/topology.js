@@ -4,7 +4,7 @@
 // run ids nor replication ids, so this step does.
 
 const { fromText } = require('../../shared/address');
-const { advisory, failoverFailure, warning } = require('../finding');
+const { about, advisory, failoverFailure, warning } = require('../finding');
 const { isAvailable, isSameProcess } = require('../../facts/server-state');
 const { resetCommand } = require('../commands');
 
@@ -93,13 +93,16 @@ function checkAliases(address, successors, scene) {
   const isFatal = all.some((one) => successors.includes(one)) || (isMaster && !scene.isPlanned);
   const outcome = isMaster ? 'they will make the master' : 'if they promote it, they make it';
   return [
-    (isFatal ? failoverFailure : advisory)(
-      'node-listed-twice',
-      `the Sentinels list one process as ${all.join(' and ')}: ${outcome} its own replica`,
-      `To remove the duplicate, run ${resetCommand(scene.facts)} on each Sentinel, ` +
-        'one after the other, while the master is up. ' +
-        'To avoid it, "sentinel monitor" must name the address that the node announces as a replica. ' +
-        'If you change replica-announce-ip for that, run CLIENT KILL TYPE replica on the master before the reset.'
+    about(
+      all.map((one) => ({ address: one })),
+      (isFatal ? failoverFailure : advisory)(
+        'node-listed-twice',
+        `the Sentinels list one process as ${all.join(' and ')}: ${outcome} its own replica`,
+        `To remove the duplicate, run ${resetCommand(scene.facts)} on each Sentinel, ` +
+          'one after the other, while the master is up. ' +
+          'To avoid it, "sentinel monitor" must name the address that the node announces as a replica. ' +
+          'If you change replica-announce-ip for that, run CLIENT KILL TYPE replica on the master before the reset.'
+      )
     )
   ];
 }
@@ -115,13 +118,16 @@ function checkHistory(node, successors, scene) {
   if (node.link !== 'up' || !isForeign(node, scene)) return [];
   const { host, port } = fromText(scene.master);
   return [
-    (successors.includes(node.address) ? failoverFailure : warning)(
-      'replica-foreign',
-      `${node.address} replicates from ${node.follows}, which has other data than the master ${scene.master}: ` +
-        "if the Sentinels promote it, its data replaces all of the apps' data",
-      `If it belongs to this deployment, run REPLICAOF ${host} ${port} and CONFIG REWRITE on it. ` +
-        `Otherwise run ${resetCommand(scene.facts)} on each Sentinel, ` +
-        'before they take it from its master.'
+    about(
+      node.address,
+      (successors.includes(node.address) ? failoverFailure : warning)(
+        'replica-foreign',
+        `${node.address} replicates from ${node.follows}, which has other data than the master ${scene.master}: ` +
+          "if the Sentinels promote it, its data replaces all of the apps' data",
+        `If it belongs to this deployment, run REPLICAOF ${host} ${port} and CONFIG REWRITE on it. ` +
+          `Otherwise run ${resetCommand(scene.facts)} on each Sentinel, ` +
+          'before they take it from its master.'
+      )
     )
   ];
 }

@@ -2,7 +2,7 @@
 
 // A replica ignores several limits that make it reject writes as a master (`processCommand` in server.c).
 
-const { advisory, failoverFailure } = require('../finding');
+const { about, advisory, failoverFailure } = require('../finding');
 const { counted } = require('../../terminal/text');
 const { lacksScriptsAsMaster, withoutEval } = require('../scripts');
 
@@ -19,7 +19,10 @@ const DISK_ADVICE = 'Check the free space and the permissions of its data direct
  * @param {string} advice
  */
 const rejects = ({ address }, outcome, advice) =>
-  failoverFailure('promoted-rejects-writes', `as the master, ${address} would ${outcome}`, advice);
+  about(
+    address,
+    failoverFailure('promoted-rejects-writes', `as the master, ${address} would ${outcome}`, advice)
+  );
 
 /**
  * @param {NodeFacts} node
@@ -27,7 +30,10 @@ const rejects = ({ address }, outcome, advice) =>
  * @param {string} advice
  */
 const mayReject = ({ address }, reason, advice) =>
-  advisory('failover-unknown', `as the master, ${address} may reject writes: ${reason}`, advice);
+  about(
+    address,
+    advisory('failover-unknown', `as the master, ${address} may reject writes: ${reason}`, advice)
+  );
 
 /**
  * @param {NodeFacts} replica
@@ -127,7 +133,7 @@ function checkClients(node, { address, clients = 0, denied, failed, keysDenied }
     const advice = `Give it the ACL rules and the rename-command lines of ${address}.`;
     findings.push(rejects(node, `reject commands that the apps need: ${needed.join(', ')}`, advice));
   }
-  if (lacking.includes('EVAL')) findings.push(lacksScriptsAsMaster(node));
+  if (lacking.includes('EVAL')) findings.push(about(node.address, lacksScriptsAsMaster(node)));
   return findings;
 }
 

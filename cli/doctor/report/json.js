@@ -1,7 +1,16 @@
 'use strict';
 
 /** These fields of facts and findings serve only doctor itself. Programs may rely on all others. */
-const INTERNAL_FIELDS = new Set(['endsOnRejection', 'isOverdue', 'lacksBlacklistKey', 'offsetReadAt']);
+const INTERNAL_FIELDS = new Set([
+  'endsOnRejection',
+  'failedStep',
+  'isOverdue',
+  'isWriteUnanswered',
+  'lacksBlacklistKey',
+  'offsetReadAt',
+  'servers',
+  'tlsFault'
+]);
 
 /**
  * @param {object} report

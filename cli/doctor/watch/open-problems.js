@@ -1,7 +1,7 @@
 'use strict';
 
 // Compares the findings of consecutive reports. The text of a finding changes with the figures in it, so a
-// problem is identified by its id and by the servers that it names.
+// problem is identified by its id and by its servers.
 
 const { lagOf } = require('../../facts/replica-lag');
 const { isProblem } = require('../report');
@@ -14,12 +14,9 @@ const { isProblem } = require('../report');
  * @typedef {object} Problem
  * @property {Finding} finding
  * @property {string} line
- * @property {string[]} servers those that its text names, beginning with the one that it is about
+ * @property {string[]} servers beginning with the one that it is about
  * @property {number} evidence how well doctor could examine that server
  */
-
-/** @param {Facts} facts */
-const listedReplicas = ({ nodes }) => nodes.flatMap(({ replicas = [] }) => replicas);
 
 /**
  * @param {Finding} finding
@@ -44,12 +41,10 @@ function evidenceOf({ id }, server, facts) {
  * @returns {Problem[]} its warnings and failures, including those that are a consequence of another one
  */
 function problemsIn({ facts, findings }) {
-  const known = [...facts.nodes, ...facts.sentinels, ...listedReplicas(facts)].map(({ address }) => address);
   return findings
     .filter(({ level }) => level !== 'ok')
     .map((finding) => {
-      const { level, text, advice } = finding;
-      const servers = text.split(/[.:,;)]*(?: \(?|$)/).filter((word) => known.includes(word));
+      const { level, text, advice, servers = [] } = finding;
       const line = `${level}: ${text}${advice ? ` -> ${advice}` : ''}`;
       return { finding, line, servers, evidence: evidenceOf(finding, servers[0], facts) };
     });
