@@ -18,8 +18,6 @@ const ENTRY_WORDS: usize = 5;
 const TABLE_HEADER_WORDS: usize = 3;
 /// The tape is preceded by its length and the number of notices.
 const TAPE_HEADER_WORDS: usize = 2;
-/// Arena memory that is kept for the next batch of replies.
-const RETAINED_ARENA_BYTES: usize = 64 * 1024;
 
 /// With more ASCII text than this in one drain, much of it survives the next garbage collection, and the V8 of Node.js
 /// 24 lets its heap grow by 200 MB before it collects again.
@@ -132,7 +130,7 @@ impl Exchange {
 
         let texts = texts_to_js(env, &mut tape, fits)?;
         *spare = tape;
-        spare.clear(RETAINED_ARENA_BYTES);
+        spare.clear(Tape::RETAINED_BYTES);
         Ok(texts)
     }
 

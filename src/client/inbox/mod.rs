@@ -24,8 +24,6 @@ use std::sync::atomic::Ordering;
 const READ_BUFFER_BYTES: usize = 64 * 1024;
 /// With this many bytes of replies, JavaScript gets them before more is read.
 const MAX_UNDELIVERED_BYTES: usize = 256 * 1024;
-/// The tape keeps this much memory for the next replies.
-const RETAINED_TAPE_BYTES: usize = 16 * 1024;
 
 thread_local! {
     /// A thread reads one connection at a time, so its connections share a buffer.
@@ -324,7 +322,7 @@ impl Inbox {
     fn take_reply(&mut self, start: Mark) -> Reply {
         self.tape.split_off(start, &mut self.scratch);
         let reply = read_reply(&self.scratch);
-        self.scratch.clear(RETAINED_TAPE_BYTES);
+        self.scratch.clear(Tape::RETAINED_BYTES);
         reply
     }
 
@@ -361,7 +359,7 @@ impl Inbox {
         client.detect_process_pause(connection.last_received());
         let outcome = client.complete(connection.generation, &mut self.completed, &mut self.tape);
         self.completed.clear();
-        self.tape.clear(RETAINED_TAPE_BYTES);
+        self.tape.clear(Tape::RETAINED_BYTES);
 
         if self.current.is_some() {
             std::mem::swap(&mut self.tape, &mut rest);

@@ -69,6 +69,10 @@ pub struct Tape {
 }
 
 impl Tape {
+    /// The memory that each part of a tape keeps for the next replies. The inbox, the outbox and the binding exchange
+    /// their tapes, so with different limits they would shrink and grow the same memory in turn.
+    pub const RETAINED_BYTES: usize = 64 * 1024;
+
     /// Appends a token. A payload too large for its bits goes into a word of its own.
     pub fn push_token(&mut self, kind: u32, payload: usize) {
         // Lengths beyond u32 cannot occur: the decoder refuses them (`MAX_REPLY_BYTES`, `MAX_ITEMS`).
@@ -226,10 +230,10 @@ impl Tape {
         self.large.append(&mut other.large);
     }
 
-    /// Empties the tape but keeps up to `keep` items of memory per arena for the next batch.
+    /// Empties the tape but keeps up to `keep` bytes of memory in each part for the next batch.
     pub fn clear(&mut self, keep: usize) {
         self.words.clear();
-        self.words.shrink_to(keep);
+        self.words.shrink_to(keep / size_of::<u32>());
         self.narrow.clear();
         self.narrow.shrink(keep);
         self.wide.clear();
@@ -354,8 +358,8 @@ impl<T: Copy> Arena<T> {
     }
 
     fn shrink(&mut self, keep: usize) {
-        self.data.shrink_to(keep);
-        self.ends.shrink_to(keep);
+        self.data.shrink_to(keep / size_of::<T>());
+        self.ends.shrink_to(keep / size_of::<usize>());
     }
 }
 
