@@ -68,6 +68,8 @@ pub struct Client {
     /// The session sleeps until something is submitted.
     is_session_idle: AtomicBool,
     submitted: Notify,
+    /// The session does not sleep before this time, because more submissions are likely.
+    busy_until: AtomicU64,
 }
 
 /// A request as JavaScript describes it. Its bytes follow those of the previous one in the batch.
@@ -116,6 +118,7 @@ impl Client {
             session,
             is_session_idle: AtomicBool::new(false),
             submitted: Notify::new(),
+            busy_until: AtomicU64::new(0),
         }
     }
 
@@ -203,7 +206,7 @@ impl Client {
         flush_or_wait(&mut dispatcher);
         drop(dispatcher);
 
-        self.wake_session();
+        self.wake_session(now);
         self.outbox.push(&mut rejected);
     }
 

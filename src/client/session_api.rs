@@ -18,6 +18,10 @@ const PROCESS_PAUSE_MS: Millis = 500;
 /// After this long without a reply, a client without heartbeats checks the role of its server again.
 const IDLE_MS: Millis = 500;
 
+/// For this long after a submission, the session keeps ticking, because waking it for the next one would cost more. This
+/// is shorter than a tick, so that a lone request causes no further tick.
+const BUSY_MS: Millis = 80;
+
 /// Something that a reply shows about the node, and that the session needs to know.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NodeSignal {
@@ -248,14 +252,18 @@ impl Client {
     /// Returns whether the session may sleep. If so, the next submission completes [`Client::submitted`].
     pub fn idle(&self) -> Idle {
         let dispatcher = self.dispatcher();
-        let idle = dispatcher.idle();
+        let idle = match dispatcher.idle() {
+            Idle::Full if self.now() < self.busy_until.load(Ordering::Relaxed) => Idle::No,
+            idle => idle,
+        };
         // This happens under the dispatcher's lock, so that no submission is missed.
         self.is_session_idle.store(idle != Idle::No, Ordering::Relaxed);
         idle
     }
 
     /// Wakes a sleeping session. It is called without the lock, after the commands were sent.
-    pub(super) fn wake_session(&self) {
+    pub(super) fn wake_session(&self, now: Millis) {
+        self.busy_until.store(now + BUSY_MS, Ordering::Relaxed);
         if self.is_session_idle.load(Ordering::Relaxed)
             && self.is_session_idle.swap(false, Ordering::Relaxed)
         {
