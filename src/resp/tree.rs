@@ -56,6 +56,7 @@ impl Cursor<'_> {
 
         match kind {
             token::OK => Reply::Text("OK".into()),
+            token::QUEUED => Reply::Text("QUEUED".into()),
             token::INTEGER => Reply::Integer(i64::from(payload)),
             token::INTEGER64 => {
                 let low = u64::from(self.word());

@@ -54,7 +54,8 @@ exports.TOKENS = {
   LARGE: 15,
   OBJECT: 16,
   SHAPED: 17,
-  FAILURE_WITH_REPLY: 18
+  FAILURE_WITH_REPLY: 18,
+  QUEUED: 19
 };
 
 /** Codes of failures: `src/outbox/mod.rs`. */

@@ -9,6 +9,7 @@ const { setField } = require('../../set-field');
 const {
   NIL,
   OK,
+  QUEUED,
   INTEGER,
   INTEGER64,
   NARROW,
@@ -146,6 +147,7 @@ class TapeReader {
     if (kind === OK) return 'OK';
     if (kind === INTEGER) return payload;
     if (kind === NIL) return null;
+    if (kind === QUEUED) return 'QUEUED';
     return this.otherValue(kind, payload);
   }
 

@@ -18,6 +18,9 @@ pub(super) fn simple(line: &[u8], as_bytes: bool, tape: &mut Tape) -> bool {
     } else if line == b"OK" {
         tape.push_token(token::OK, 0);
         true
+    } else if line == b"QUEUED" {
+        tape.push_token(token::QUEUED, 0);
+        true
     } else {
         text_after(token::STATUS, line, tape)
     }

@@ -24,6 +24,7 @@ fn reply(input: &[u8]) -> Reply {
 #[test]
 fn reads_every_resp2_type() {
     assert_eq!(reply(b"+OK\r\n"), Reply::Text("OK".into()));
+    assert_eq!(reply(b"+QUEUED\r\n"), Reply::Text("QUEUED".into()));
     assert_eq!(reply(b"-ERR no\r\n"), Reply::Error("ERR no".into()));
     assert_eq!(reply(b":-9223372036854775808\r\n"), Reply::Integer(i64::MIN));
     assert_eq!(reply(b":9223372036854775807\r\n"), Reply::Integer(i64::MAX));

@@ -33,7 +33,7 @@ pub const DOUBLE: u32 = 11;
 pub const BIG_NUMBER: u32 = 12;
 /// A failure of this client; the payload is the code, a text token follows.
 pub const FAILURE: u32 = 13;
-/// A simple string other than `OK`; a text token follows.
+/// A simple string other than `OK` and `QUEUED`; a text token follows.
 pub const STATUS: u32 = 14;
 /// The next of the large values.
 pub const LARGE: u32 = 15;
@@ -44,3 +44,5 @@ pub const OBJECT: u32 = 16;
 pub const SHAPED: u32 = 17;
 /// Like `FAILURE`; after the text follows an array with the server's replies to the request.
 pub const FAILURE_WITH_REPLY: u32 = 18;
+/// The simple string `QUEUED`. As a token, it spares most transactions the creation of a JavaScript string.
+pub const QUEUED: u32 = 19;
