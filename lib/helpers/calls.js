@@ -2,7 +2,7 @@
 
 const { assertThat } = require('./assertion');
 const { firstError, isEmpty, isOne } = require('./results');
-const { storableFields } = require('./storable');
+const { appendStorableFields, isStorable } = require('./storable');
 const { catchAndLog } = require('./catch-and-log');
 const { CALL_SET, makeCallKey } = require('../utils');
 
@@ -19,14 +19,12 @@ const CALL_STATUSES = new Set([
 ]);
 
 /** @param {any} callInfo */
-function assertIsCallInfo(callInfo) {
-  for (const property of ['callSid', 'callId', 'sipStatus', 'accountSid']) {
-    assertThat(callInfo[property], `updateCallStatus: callInfo.${property} is missing`);
-  }
-  assertThat(
-    CALL_STATUSES.has(callInfo.callStatus),
-    'updateCallStatus: callInfo.callStatus is not a call status'
-  );
+function assertIsCallInfo({ callSid, callId, sipStatus, accountSid, callStatus }) {
+  assertThat(callSid, 'updateCallStatus: callInfo.callSid is missing');
+  assertThat(callId, 'updateCallStatus: callInfo.callId is missing');
+  assertThat(sipStatus, 'updateCallStatus: callInfo.sipStatus is missing');
+  assertThat(accountSid, 'updateCallStatus: callInfo.accountSid is missing');
+  assertThat(CALL_STATUSES.has(callStatus), 'updateCallStatus: callInfo.callStatus is not a call status');
 }
 
 /**
@@ -36,13 +34,17 @@ function assertIsCallInfo(callInfo) {
  * @param {string} [serviceUrl]
  */
 function writeCall(client, lifetimes, callInfo, serviceUrl) {
+  const { accountSid, callSid, sipStatus } = callInfo;
   // The comparison is strict, as in realtimedb-helpers: the string '100' does not add the call to the set.
-  const isNew = callInfo.sipStatus === 100;
-  const key = makeCallKey(callInfo.accountSid, callInfo.callSid);
+  const isNew = sipStatus === 100;
+  const addsUrl = isNew && isStorable(serviceUrl) && !Object.hasOwn(callInfo, 'serviceUrl');
+  const fields = appendStorableFields(addsUrl ? ['serviceUrl', serviceUrl] : [], callInfo);
+
+  const key = makeCallKey(accountSid, callSid);
   const transaction = client
     .multi()
-    .hmset(key, storableFields(isNew ? { serviceUrl, ...callInfo } : callInfo))
-    .expire(key, callInfo.sipStatus >= 200 ? lifetimes.final : lifetimes.ringing);
+    .hmset(key, fields)
+    .expire(key, sipStatus >= 200 ? lifetimes.final : lifetimes.ringing);
   if (isNew) transaction.zadd(CALL_SET, Date.now(), key);
   return transaction.exec();
 }
