@@ -2,7 +2,7 @@
 
 const { needsLegacyShapes } = require('../connection/replies/legacy-shapes');
 const { toText } = require('../connection/replies/to-text');
-const { reportUnhandled } = require('../connection/unhandled');
+const { reportUnhandled, reportedRejection } = require('../connection/unhandled');
 const { ClientMetrics } = require('../metrics/client-metrics');
 const { register } = require('../metrics/registry');
 const { deadlinesOf } = require('../options/deadlines');
@@ -152,6 +152,11 @@ class Core {
    */
   reportUnhandled(promise) {
     return reportUnhandled(promise, this.#onUnhandled);
+  }
+
+  /** @param {unknown} error rejects the promise of a `then` handler that returns the result */
+  reportedRejection(error) {
+    return reportedRejection(error, this.#onUnhandled);
   }
 
   // The metrics functions of other versions of the package read the next four properties.

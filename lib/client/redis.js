@@ -111,7 +111,7 @@ class Redis extends ClientHandle {
     const multi = new Pipeline(this, true);
     if (options?.pipeline === false)
       return coreOf(this).reportUnhandled(beginTransaction(coreOf(this), multi));
-    return multi.addBatch(Array.isArray(commands) ? commands : []);
+    return Array.isArray(commands) ? multi.addBatch(commands) : multi;
   }
 
   /** @param {Record<string, any>} [overrides] options that differ in the new client */

@@ -29,7 +29,6 @@ const READS = READS_DATA | READS_EXPIRY;
 const CHANGES_SHIFT = 2;
 const CHANGES_EXPIRY = READS_EXPIRY << CHANGES_SHIFT;
 const CHANGES = READS << CHANGES_SHIFT;
-const DEPENDS_ON_ARGUMENTS = 16;
 
 /**
  * @typedef {object} Command
@@ -38,34 +37,52 @@ const DEPENDS_ON_ARGUMENTS = 16;
  * @property {{flags: number}} [script]
  */
 
-/** @type {Map<string, number>} */
+/** @typedef {number | ((args: Command['args']) => number)} Effects is a function if the arguments matter */
+
+/** @type {Map<string, Effects>} */
 const effectsByName = new Map();
 
 /** @param {string} name */
-function classify(name) {
+function usualEffects(name) {
+  if (/^p?(?:ttl|expiretime)$/.test(name)) return READS_EXPIRY;
   const kind = table[name]?.[0];
   const isWrite =
     kind === '-' ? UNFLAGGED_WRITES.test(name) : kind !== 'r' && kind !== 'p' && !name.startsWith('wait');
-  let effects = isWrite ? CHANGES : 0;
-  if (/^p?(?:ttl|expiretime)$/.test(name)) effects = READS_EXPIRY;
-  else if (kind === 'r' || READING_WRITES.has(name)) effects |= READS_DATA;
-  if (/^p?expire$/.test(name) || Object.hasOwn(READS_DATA_WITH, name) || readerOf(name))
-    effects |= DEPENDS_ON_ARGUMENTS;
-  effectsByName.set(name, effects);
-  return effects;
+  return (isWrite ? CHANGES : 0) | (kind === 'r' || READING_WRITES.has(name) ? READS_DATA : 0);
+}
+
+/**
+ * @param {string} name
+ * @returns {Effects}
+ */
+function classify(name) {
+  const usual = usualEffects(name);
+  // An expiry in the past deletes the key.
+  if (/^p?expire$/.test(name)) return (args) => (Number(args[2]) > 0 ? READS_DATA | CHANGES_EXPIRY : usual);
+
+  if (Object.hasOwn(READS_DATA_WITH, name)) {
+    const readsData = READS_DATA_WITH[name];
+    return (args) => (readsData(args) ? READS_DATA | CHANGES : usual);
+  }
+
+  const onlyReads = readerOf(name);
+  if (onlyReads === undefined) return usual;
+  return (args) => {
+    if (!onlyReads(args)) return usual;
+    // Information about the server does not depend on writes to keys.
+    return name === 'xread' || keyOfSubcommand(name, args).length > 0 ? READS_DATA : 0;
+  };
 }
 
 /** @param {Command} command */
 function effectsOf({ name, args, script }) {
   if (script) return script.flags & IDEMPOTENT ? READS_DATA : CHANGES;
-  const effects = effectsByName.get(name) ?? classify(name);
-  if (!(effects & DEPENDS_ON_ARGUMENTS)) return effects;
-  // Information about the server does not depend on writes to keys.
-  if (readerOf(name)?.(args))
-    return name === 'xread' || keyOfSubcommand(name, args).length > 0 ? READS_DATA : 0;
-  if (READS_DATA_WITH[name]?.(args)) return READS_DATA | CHANGES;
-  // An expiry in the past deletes the key.
-  return name.endsWith('expire') && Number(args[2]) > 0 ? READS_DATA | CHANGES_EXPIRY : effects;
+  let effects = effectsByName.get(name);
+  if (effects === undefined) {
+    effects = classify(name);
+    effectsByName.set(name, effects);
+  }
+  return typeof effects === 'number' ? effects : effects(args);
 }
 
 /**
@@ -122,8 +139,13 @@ const isRetrySafe = ({ name, args, script }) =>
  * @returns {Set<T> | undefined} undefined if there are none, which is the usual case
  */
 function writesAfterReads(queue) {
-  const first = queue.findIndex((command) => effectsOf(command) & READS);
-  const last = first < 0 ? -1 : queue.findLastIndex((command) => effectsOf(command) & CHANGES);
+  let first = queue.length;
+  let last = -1;
+  for (let at = 0; at < queue.length; at++) {
+    const effects = effectsOf(queue[at]);
+    if (effects & READS && at < first) first = at;
+    if (effects & CHANGES) last = at;
+  }
   if (last <= first) return undefined;
 
   /** @type {Set<T>} */

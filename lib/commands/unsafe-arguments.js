@@ -76,8 +76,10 @@ const isPlainHashExpiry = (args) => isWord(args[3], /^fields$/i) && args.length 
  * @param {(args: Arguments) => boolean} isPlain whether there is no condition
  * @returns {(args: Arguments) => boolean}
  */
-const isUnsafeExpiry = (unit, isPlain) => (args) =>
-  !isPlain(args) || !(TTL_MS_BY_UNIT[unit](numberOf(args[2])) > 0);
+function isUnsafeExpiry(unit, isPlain) {
+  const toTtlMs = TTL_MS_BY_UNIT[unit];
+  return (args) => !isPlain(args) || !(toTtlMs(numberOf(args[2])) > 0);
+}
 
 const isPlainExpiry = (/** @type {Arguments} */ args) => args.length === 3;
 

@@ -58,4 +58,18 @@ const reportUnhandled = (promise, report) =>
     promise.then(resolve, (error) => rejectOrReport(reject, error, report));
   });
 
-module.exports = { rejectOrReport, reportUnhandled };
+/**
+ * A handler of `then` returns this instead of throwing. That has the effect of `reportUnhandled` on the handler's
+ * promise, without a second promise for the calls that succeed.
+ * @param {unknown} error
+ * @param {(error: any) => void} report
+ * @returns {PromiseLike<never>}
+ */
+const reportedRejection = (error, report) =>
+  /** @type {any} */ ({
+    // biome-ignore lint/suspicious/noThenProperty: the promise passes its own `reject` to a thenable
+    then: (/** @type {unknown} */ _resolve, /** @type {(error: unknown) => void} */ reject) =>
+      rejectOrReport(reject, error, report)
+  });
+
+module.exports = { rejectOrReport, reportedRejection, reportUnhandled };

@@ -114,15 +114,21 @@ async function sendNestedTransaction(client, queue, unsafe) {
  * and after a lost connection either all of them are retried or none.
  * @param {Redis} client
  * @param {QueuedCommand[]} queue
- * @returns {Promise<Result[] | null>} null if a watched key has changed
+ * @returns {Promise<Result[] | null>} null if a watched key has changed. An unhandled rejection is reported
  */
 function execTransaction(client, queue) {
   // This function is not `async`, which would create more promises for each transaction.
   return requestTransaction(client, queue, writesAfterReads(queue)).then(
-    (replies) => settleTransaction(client, queue, inspectErrors(client, queue, replies)),
+    (replies) => {
+      try {
+        return settleTransaction(client, queue, inspectErrors(client, queue, replies));
+      } catch (error) {
+        return coreOf(client).reportedRejection(error);
+      }
+    },
     (error) => {
       invokeCallbacks(queue, Array(queue.length).fill([error]), 0);
-      throw error;
+      return coreOf(client).reportedRejection(error);
     }
   );
 }

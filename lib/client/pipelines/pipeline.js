@@ -184,7 +184,7 @@ class Pipeline {
     if (queue.length > 0 || this._result === undefined) {
       this._queue = [];
       this._sent += queue.length;
-      this._result = coreOf(this.redis).reportUnhandled(this._run(queue));
+      this._result = this._run(queue);
       this._resolveEarlyPromise?.(this._result);
     }
     return nodeify(this._result, callback);
@@ -204,7 +204,8 @@ class Pipeline {
    */
   _run(queue) {
     if (queue.length === 0) return Promise.resolve([]);
-    return (this._atomic ? execTransaction : execPipeline)(this.redis, queue);
+    if (this._atomic) return execTransaction(this.redis, queue);
+    return coreOf(this.redis).reportUnhandled(execPipeline(this.redis, queue));
   }
 }
 
