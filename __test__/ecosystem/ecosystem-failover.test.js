@@ -3,8 +3,8 @@
 // Runs the packages of ecosystem.test.js with the same clients before and after their master is killed.
 
 const { after, before, it } = require('node:test');
+const { Redis } = require('../..');
 const { clientGroup } = require('../support/fixtures');
-const { createClient } = require('../support/implementations');
 const { packages } = require('../support/packages');
 const { speechUtils } = require('../support/packages/speech-utils');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
@@ -19,7 +19,7 @@ before(async () => {
   deployment = await startSentinelDeployment({ password: 'secret', downAfter: 500 });
   const sentinels = deployment.sentinels.map(({ host, port }) => ({ host, port }));
   const address = { sentinels, name: deployment.name, password: 'secret' };
-  clients = clientGroup((options) => createClient({ ...address, ...options }));
+  clients = clientGroup((options) => new Redis({ ...address, ...options }));
   for (const { name, play } of packages) parts.set(name, play(clients.create, clients.keep));
   parts.set('speech-utils', await speechUtils((make, logger) => make(address, logger)));
   for (const part of parts.values()) await part.init?.();

@@ -4,8 +4,8 @@
 // latency.
 
 const { after, before, describe, it } = require('node:test');
+const { Redis } = require('../..');
 const { clientGroup } = require('../support/fixtures');
-const { createClient } = require('../support/implementations');
 const { packages } = require('../support/packages');
 const { speechUtils } = require('../support/packages/speech-utils');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
@@ -36,7 +36,7 @@ for (const [where, address] of [
       it(name, { timeout }, async () => {
         await server.cli('FLUSHALL');
         const { host, port } = address();
-        const clients = clientGroup((options) => createClient({ host, port, ...options }));
+        const clients = clientGroup((options) => new Redis({ host, port, ...options }));
         const part = play(clients.create, clients.keep);
         try {
           await part.init?.();

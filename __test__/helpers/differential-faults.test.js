@@ -9,7 +9,7 @@ const { inspect, isDeepStrictEqual } = require('node:util');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { CALLS } = require('../support/cases/every-helper');
-const { onIoredis, ours, rdh } = require('../support/implementations');
+const { ours, rdh } = require('../support/implementations');
 const { outcomeOf } = require('../support/outcome');
 const { RecordingLogger } = require('../support/recording-logger');
 
@@ -104,7 +104,7 @@ before(() => mock.method(Date, 'now', () => NOW_MS));
 after(() => mock.restoreAll());
 
 for (const [title, fault] of Object.entries(FAULTS)) {
-  describe(title, { skip: onIoredis && 'ioredis retries every command' }, () => {
+  describe(title, () => {
     let sides;
     before(async () => {
       sides = await Promise.all([rdh, ours].map(startSide));

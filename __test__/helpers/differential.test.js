@@ -9,7 +9,7 @@ const { connectResp } = require('../../scripts/servers/resp-client');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { HELPERS, failing, wrongTypes } = require('../support/cases/every-helper');
 const { DIFFERENCES } = require('../support/differences');
-const { onIoredis, ours, rdh } = require('../support/implementations');
+const { ours, rdh } = require('../support/implementations');
 const { outcomeOf } = require('../support/outcome');
 const { RecordingLogger } = require('../support/recording-logger');
 
@@ -65,11 +65,6 @@ function expectedFrom(theirs, differs) {
   return expected;
 }
 
-/** The errors of ioredis contain command arguments, so only the log of this client is checked for secrets. */
-function assertNoValues(logger) {
-  if (!onIoredis) assert.doesNotMatch(logger.text(), /SECRET/);
-}
-
 function assertOwnNames(logger, calls) {
   const names = new Set(calls.map(([name]) => name));
   for (const [, text] of logger.lines.error) assert.ok(names.has(text.split(':')[0]), text);
@@ -80,7 +75,7 @@ function compare(sides, testCase) {
     const theirs = await outcomeOf(sides.theirs, testCase);
     const own = await outcomeOf(sides.own, testCase);
     assert.deepEqual(own, expectedFrom(theirs, testCase.differs));
-    assertNoValues(sides.own.logger);
+    assert.doesNotMatch(sides.own.logger.text(), /SECRET/);
     assertOwnNames(sides.own.logger, testCase.calls);
   });
 }

@@ -3,11 +3,12 @@
 const assert = require('node:assert/strict');
 const { EventEmitter, once } = require('node:events');
 const { after, afterEach, before, describe, it } = require('node:test');
+const createHelpers = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { logEvents } = require('../../lib/helpers/log-events');
 const { tolerantLogger } = require('../../lib/helpers/create-helpers');
 const { ERROR_CLASSES } = require('../support/error-classes');
-const { onIoredis, rdh } = require('../support/implementations');
+const { rdh } = require('../support/implementations');
 const { RecordingLogger } = require('../support/recording-logger');
 
 const VARIABLES = [
@@ -26,8 +27,7 @@ function restoreEnvironment() {
   }
 }
 
-describe('the factory', { skip: onIoredis && 'is bound to the client of this package' }, () => {
-  const createHelpers = onIoredis ? undefined : require('../..');
+describe('the factory', () => {
   let server;
   const clients = [];
 

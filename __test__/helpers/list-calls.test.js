@@ -4,10 +4,10 @@
 
 const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
+const { Redis } = require('../..');
 const { connectResp } = require('../../scripts/servers/resp-client');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { bindHelpers } = require('../../lib/helpers/create-helpers');
-const { createClient } = require('../support/implementations');
 const { RecordingLogger } = require('../support/recording-logger');
 
 const CALLS = 'active-call-sids';
@@ -26,8 +26,8 @@ before(async () => {
   db = await connectResp(server.connection);
   const { host, port } = server;
   clients = {
-    RESP2: createClient({ host, port }),
-    RESP3: createClient({ host, port, protocol: 3, replyMapping: 'resp3' })
+    RESP2: new Redis({ host, port }),
+    RESP3: new Redis({ host, port, protocol: 3, replyMapping: 'resp3' })
   };
 });
 

@@ -7,11 +7,11 @@ const assert = require('node:assert/strict');
 const { after, before, beforeEach, describe, it } = require('node:test');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { onIoredis, ours } = require('../support/implementations');
+const { ours } = require('../support/implementations');
 const { pollUntil } = require('../support/poll-until');
 const { RecordingLogger } = require('../support/recording-logger');
 
-describe('after a lost reply', { skip: onIoredis && 'ioredis sends such commands again' }, () => {
+describe('after a lost reply', () => {
   const logger = new RecordingLogger();
   let server;
   let proxy;

@@ -1,5 +1,4 @@
-// The client interface that the helpers use. It is not specific to this package, because the tests also run
-// the helpers on ioredis.
+// The client interface that the helpers use.
 
 type Args = unknown[];
 type Hash = Record<string, string>;
