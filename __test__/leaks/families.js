@@ -3,6 +3,7 @@
 /**
  * @typedef {object} LoadContext
  * @property {any} client
+ * @property {any} helpers they have a client of their own
  * @property {any} hasty the same client with a deadline of 1 ms
  * @property {() => Promise<void>} kick closes the client's connection from the server's side
  * @property {() => Promise<void>} failOver asks the Sentinels for another master
@@ -19,6 +20,34 @@ const all = (count, one) => Promise.allSettled(Array.from({ length: count }, (_,
 
 const TEXT = 'x'.repeat(200);
 const BYTES = Buffer.alloc(5_000, 255);
+
+let lastCall = 0;
+
+/**
+ * Uses the helpers as a phone call does, with keys that no other call has, and removes those keys.
+ * @param {any} helpers
+ */
+async function phoneCall(helpers) {
+  const callSid = `sid-${++lastCall}`;
+  const [counter, hash, queue] = ['counter', 'hash', 'queue'].map((kind) => `${kind}:${callSid}`);
+  const call = { callSid, callId: callSid, accountSid: 'account', sipStatus: 100, callStatus: 'trying' };
+
+  await helpers.updateCallStatus(call, 'http://127.0.0.1');
+  await helpers.createHash(hash, { callSid }, 60);
+  // A count behind a pending `addKey` takes another path than a count that is sent alone.
+  await Promise.all([helpers.addKey(counter, '1', 60), helpers.incrKey(counter, 60)]);
+  await helpers.decrKey(counter);
+
+  await Promise.all(['first', 'second'].map((item) => helpers.addToSortedSet(queue, item)));
+  await helpers.retrieveByPatternSortedSet(queue, '*:second');
+  await helpers.retrieveFromSortedSet(queue);
+
+  await Promise.all([
+    helpers.deleteKey(counter),
+    helpers.deleteKey(hash),
+    helpers.deleteCall('account', callSid)
+  ]);
+}
 
 /** @type {Record<string, Family>} */
 const FAMILIES = {
@@ -64,6 +93,10 @@ const FAMILIES = {
   'error replies': { run: ({ client }, n) => all(n, () => client.incr('h')) },
   'refused arguments': { run: ({ client }, n) => all(n, async () => client.set('k', Object.create(null))) },
   'missed deadlines': { run: ({ hasty }, n) => all(n, () => hasty.get('k1')), share: 0.2 },
+  'helpers with changing keys': {
+    run: ({ helpers }, n) => Promise.all(Array.from({ length: n }, () => phoneCall(helpers))),
+    share: 0.1
+  },
   'lost connections': {
     async run({ client, kick }, n) {
       for (let i = 0; i < n; i++) {

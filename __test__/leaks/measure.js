@@ -2,7 +2,7 @@
 
 // The child process that runs a load, collects its garbage after each round, and reports by how many bytes it grew.
 
-const { Redis } = require('../..');
+const createHelpers = require('../..');
 const { askOnce, connectResp } = require('../../scripts/servers/resp-client');
 const { serve } = require('../../scripts/workload/client-process');
 const { FAMILIES, SLOW_FAMILIES } = require('./families');
@@ -50,17 +50,21 @@ async function createContext({ port, sentinels }) {
   const place = sentinels
     ? { sentinels: sentinels.map((one) => ({ host: '127.0.0.1', port: one })), name: NAME }
     : { port, host: '127.0.0.1' };
-  const client = new Redis({ ...place, reconnectDelay: 1, reconnectDelayMax: 5 });
+  const client = new createHelpers.Redis({ ...place, reconnectDelay: 1, reconnectDelayMax: 5 });
   client.on('error', () => undefined);
+  // The client of the helpers connects only if a load uses it.
+  const helpers = createHelpers({ ...place, lazyConnect: true });
   const other = await connectResp({ port, host: '127.0.0.1' });
   await client.ping();
   return {
     client,
+    helpers,
     hasty: client.withOptions({ deadline: 1 }),
     failOver: failOverBy(sentinels?.[0] ?? 0),
     kick: () => other.command('CLIENT', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes'),
     close: () => {
       client.disconnect();
+      helpers.client.disconnect();
       other.close();
     }
   };
