@@ -12,6 +12,7 @@ const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const testFiles = require('../../scripts/test-runner/files');
 const { longestFirst } = require('../../scripts/test-runner/schedule');
+const { toolSteps } = require('../../scripts/test-runner/steps');
 
 const { downloadsOf, partOf, testFilesIn } = testFiles;
 
@@ -63,6 +64,22 @@ it('the jobs of the workflow ci run every part of npm test, and the client on ea
   assert.deepEqual(new Set(workflow.match(/(?<= part: ).+/g)), parts);
   assert.match(workflow, /node: \$\{\{ matrix\.node \}\}\n +part: client/);
   for (const file of testFilesIn('__test__/client')) assert.equal(partOf(file), 'client', file);
+});
+
+it('the parts lint and rust each run rustfmt and clippy, and a whole run does so once', () => {
+  for (const parts of [['lint'], ['rust'], ['rust', 'lint', 'js']]) {
+    const names = toolSteps(parts).map(({ name }) => name);
+    assert.deepEqual(
+      names.filter((name) => /fmt|clippy/.test(name)),
+      ['cargo fmt', 'cargo clippy', 'cargo clippy, core without Node.js']
+    );
+    assert.equal(names.includes('biome'), parts.includes('lint'));
+    assert.equal(
+      names.some((name) => name.startsWith('cargo test')),
+      parts.includes('rust')
+    );
+  }
+  assert.deepEqual(toolSteps(['js']), []);
 });
 
 describe('the class of a test file', () => {
@@ -179,6 +196,38 @@ describe('npm test', () => {
 
   it('runs only the tests that --name selects', () => {
     assert.deepEqual(npmTest(TWO, { flags: ['--name', 'go+d'] }), [0, '1 passed, 0 failed, 0 skipped']);
+  });
+
+  it('runs no hook of a file in which --name selects no test, and each hook of another file once', () => {
+    const log = path.join(temporaryFolder('driver-'), 'log');
+    const fileOf = (name) => `const { after, before } = require('node:test');
+      const note = (text) => require('node:fs').appendFileSync(${JSON.stringify(log)}, '${name} ' + text + ',');
+      const openedWhileLoading = setInterval(() => {}, 1000);
+      let server;
+      before(async () => {
+        await new Promise(setImmediate);
+        server = setInterval(() => {}, 1000);
+        note('starts');
+      });
+      after(() => {
+        for (const handle of [server, openedWhileLoading]) clearInterval(handle);
+        note('stops');
+      });
+      describe('a suite', async () => {
+        before(() => note('prepares'));
+        await new Promise(setImmediate);
+        it('${name}', () => note('runs'));
+      });`;
+
+    const result = npmTest(['good', 'other'].map(fileOf), { flags: ['--name', 'good', '--timeout', '30'] });
+    assert.deepEqual(result, [0, '1 passed, 0 failed, 0 skipped']);
+    assert.equal(fs.readFileSync(log, 'utf8'), 'good starts,good prepares,good runs,good stops,');
+  });
+
+  it('reports a skipped test that --name selects, and a file that does not load', () => {
+    const files = [`it('good', { skip: 'needs HAProxy' }, () => {});`, 'throw new Error();'];
+    const result = npmTest(files, { flags: ['--name', 'good'] });
+    assert.deepEqual(result, [1, '0 passed, 1 failed, 1 skipped (needs HAProxy)']);
   });
 
   it('fails if no test has run', () => {

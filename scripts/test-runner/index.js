@@ -10,7 +10,7 @@ const { VERSIONS, latestOf } = require('../downloads/node-versions');
 const { download } = require('./downloads');
 const { dependsOnNodeVersion, downloadsOf, partOf, quickFiles, testFilesIn } = require('./files');
 const { describeCounts, failSkipsInCi, oneCheck, total } = require('./results');
-const { lintSteps, nodeStep, rustSteps } = require('./steps');
+const { nodeStep, toolSteps } = require('./steps');
 
 /** @param {string} version @returns {string} such as 24 */
 const majorOf = (version) => version.split('.')[0];
@@ -123,9 +123,7 @@ function checks({ parts, files, pattern, timeout, isSubset, musl, other }) {
   const repeated = isSubset ? files : files.filter(dependsOnNodeVersion);
   if (other && repeated.length > 0) js.push(nodeStep(repeated, { pattern, timeout, version: other }));
 
-  /** @type {Record<string, Step[]>} */
-  const steps = { rust: rustSteps(), lint: lintSteps(), js };
-  return parts.flatMap((part) => steps[part]);
+  return [...toolSteps(parts), ...(parts.includes('js') ? js : [])];
 }
 
 /** @returns {Promise<Result[]>} of the first failed preparation, or of all checks */

@@ -15,10 +15,12 @@ const { total, withExitCode } = require('./results');
 
 /** @typedef {import('./results').Counts} Counts */
 
-const REPORTERS = [
-  ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
-  ...[`--test-reporter=${path.join(__dirname, 'reporter.js')}`, '--test-reporter-destination=stderr']
+const SPEC_REPORTER = ['--test-reporter=spec', '--test-reporter-destination=stdout'];
+const OWN_REPORTER = [
+  `--test-reporter=${path.join(__dirname, 'reporter.js')}`,
+  '--test-reporter-destination=stderr'
 ];
+const DRY_RUN = ['--require', path.join(__dirname, 'dry-run.js')];
 /** Added to the nice value of a file that is not sensitive to delays, so that the sensitive ones get the CPU first. */
 const NICENESS = 5;
 /** A file that is stopped gets this long to end its servers. One that is in an endless loop never does. */
@@ -66,12 +68,13 @@ class Progress {
  * @param {string} [how.pattern] of test names
  * @param {number} how.timeout seconds in which some test must begin or end
  * @param {boolean} how.isOnlyFile then the output is printed at once instead of returned
+ * @param {boolean} [how.isDryRun] then each test passes without running, and no hook runs
  * @returns {Promise<{counts: Counts, output: string}>}
  */
-async function runFile(file, { program, pattern, timeout, isOnlyFile }) {
+async function runFile(file, { program, pattern, timeout, isOnlyFile, isDryRun }) {
   const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
   const printed = isOnlyFile ? 'inherit' : 'pipe';
-  const child = spawn(program, [...REPORTERS, ...filter, file], {
+  const child = spawn(program, [...(isDryRun ? DRY_RUN : SPEC_REPORTER), ...OWN_REPORTER, ...filter, file], {
     cwd: ROOT,
     env: environmentFor(program),
     stdio: ['ignore', printed, printed, 'pipe']

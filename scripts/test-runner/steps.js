@@ -50,7 +50,7 @@ async function cargoTest() {
 }
 
 /** @returns {Step[]} */
-function rustSteps() {
+function rustLintSteps() {
   const clippy = ['clippy', '--locked', '--all-targets'];
   const deny = ['--', '-D', 'warnings'];
   return [
@@ -59,8 +59,7 @@ function rustSteps() {
     {
       name: 'cargo clippy, core without Node.js',
       execute: () => check('cargo', [...clippy, '--no-default-features', ...deny])
-    },
-    { name: 'cargo test, core without Node.js', execute: cargoTest }
+    }
   ];
 }
 
@@ -106,15 +105,49 @@ function lintSteps() {
 }
 
 /**
- * Prints the output of each file when it has ended, and the details of all failures at the end.
+ * @param {string[]} parts of `rust` and `lint`; others are ignored
+ * @returns {Step[]} both parts include rustfmt and clippy, which run once
+ */
+function toolSteps(parts) {
+  const [rust, lint] = ['rust', 'lint'].map((part) => parts.includes(part));
+  return [
+    ...(rust || lint ? rustLintSteps() : []),
+    ...(rust ? [{ name: 'cargo test, core without Node.js', execute: cargoTest }] : []),
+    ...(lint ? lintSteps() : [])
+  ];
+}
+
+/** @param {Counts} counts */
+const hasResults = ({ passed, failed, skips }) => passed + failed + skips.length > 0;
+
+/**
+ * A file without a matching test must not run. Node.js 24 would not wait for its top-level `before` hook, and run the
+ * `after` hook first, so that the file's servers would never stop. Node.js 20 would run the hooks of all its suites.
  * @param {string[]} files
+ * @param {{program: string, pattern: string, timeout?: number}} how
+ * @returns {Promise<string[]>} the files that have a matching test, or that fail to load
+ */
+async function filesMatching(files, { timeout, ...how }) {
+  const matching = new Set();
+  await runAll(files, async (file) => {
+    const dryRun = { ...how, isDryRun: true, isOnlyFile: false, timeout: timeout ?? timeoutOf(file) };
+    if (hasResults((await runFile(file, dryRun)).counts)) matching.add(file);
+  });
+  return files.filter((file) => matching.has(file));
+}
+
+/**
+ * Prints the output of each file when it has ended, and the details of all failures at the end.
+ * @param {string[]} candidates test files
  * @param {{pattern?: string, version?: string, musl?: boolean, timeout?: number, records?: boolean}} how pattern: of
  *   test names; version: of another Node.js; timeout: seconds; records: whether the times are kept for the next run
  * @returns {Step}
  */
-function nodeStep(files, { pattern, version, musl, timeout, records }) {
+function nodeStep(candidates, { pattern, version, musl, timeout, records }) {
   async function execute() {
     const program = await (musl ? muslNode() : version ? nodeProgram(version) : process.execPath);
+    const files =
+      pattern === undefined ? candidates : await filesMatching(candidates, { program, pattern, timeout });
     const isOnlyFile = files.length === 1;
     /** @type {Counts[]} */
     const results = [];
@@ -137,11 +170,11 @@ function nodeStep(files, { pattern, version, musl, timeout, records }) {
     if (records) recordTimes(times);
 
     const counts = total(results);
-    if (counts.passed + counts.failed + counts.skips.length === 0) throw new Error('no test has run');
+    if (!hasResults(counts)) throw new Error('no test has run');
     return counts;
   }
   const runtime = musl ? ', musl' : version ? `, Node.js ${version}` : '';
   return { name: `JavaScript tests${runtime}`, execute };
 }
 
-module.exports = { lintSteps, nodeStep, rustSteps };
+module.exports = { nodeStep, toolSteps };
