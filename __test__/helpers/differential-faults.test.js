@@ -9,7 +9,7 @@ const { inspect, isDeepStrictEqual } = require('node:util');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { CALLS } = require('../support/cases/every-helper');
-const { ours, rdh } = require('../support/implementations');
+const { helpersOf, ours, rdh } = require('../support/implementations');
 const { outcomeOf } = require('../support/outcome');
 const { RecordingLogger } = require('../support/recording-logger');
 
@@ -40,7 +40,9 @@ const SEEDS = [
 ];
 
 const byText = (call) => [inspect(call, { breakLength: Number.POSITIVE_INFINITY }), call];
-const CASES = new Map(CALLS.map(([, ...call]) => byText(call)));
+/** A helper that only this package has cannot be compared. */
+const COMPARABLE = new Set(helpersOf(rdh));
+const CASES = new Map(CALLS.filter(([, name]) => COMPARABLE.has(name)).map(([, ...call]) => byText(call)));
 
 const FAULTS = {
   'a reset before the request arrives': () => ({ arrives: false }),

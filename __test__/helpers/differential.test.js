@@ -9,7 +9,7 @@ const { connectResp } = require('../../scripts/servers/resp-client');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { HELPERS, failing, wrongTypes } = require('../support/cases/every-helper');
 const { DIFFERENCES } = require('../support/differences');
-const { ours, rdh } = require('../support/implementations');
+const { helpersOf, ours, rdh } = require('../support/implementations');
 const { outcomeOf } = require('../support/outcome');
 const { RecordingLogger } = require('../support/recording-logger');
 
@@ -23,13 +23,6 @@ const shown = new Set([
   'log-texts',
   ...DIFFERENCES.filter(({ test }) => test).map(({ id }) => id)
 ]);
-
-/** @returns {string[]} the names of the helpers of an implementation */
-function helpersOf(implementation) {
-  const { client, ...helpers } = implementation({ lazyConnect: true }, new RecordingLogger());
-  client.disconnect();
-  return Object.keys(helpers);
-}
 
 const [OURS, THEIRS] = [ours, rdh].map(helpersOf);
 const isOnlyOurs = (helper) => OURS.includes(helper) && !THEIRS.includes(helper);

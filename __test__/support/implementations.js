@@ -6,4 +6,11 @@ const rdh = (opts, logger) => require('@jambonz/realtimedb-helpers')(opts, logge
 /** Creates the helpers of this package. */
 const ours = (opts, logger) => require('../..')(opts, logger);
 
-module.exports = { ours, rdh };
+/** @returns {string[]} the names of the helpers of an implementation */
+function helpersOf(implementation) {
+  const { client, ...helpers } = implementation({ lazyConnect: true });
+  client.disconnect();
+  return Object.keys(helpers);
+}
+
+module.exports = { helpersOf, ours, rdh };
