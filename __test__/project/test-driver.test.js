@@ -66,6 +66,21 @@ it('the jobs of the workflow ci run every part of npm test, and the client on ea
   for (const file of testFilesIn('__test__/client')) assert.equal(partOf(file), 'client', file);
 });
 
+it('.ci/prepare installs each package that a test names as the reason for a skip', () => {
+  const read = (file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
+  const installed = read('.ci/prepare').match(/(?<=^need )\S+/gm);
+  const needed = fs
+    .readdirSync(path.join(ROOT, '__test__'), { recursive: true })
+    .filter((file) => file.endsWith('.js'))
+    .flatMap((file) => read(`__test__/${file}`).match(/(?<=needs the package )[\w.+-]+(?=')/g) ?? []);
+
+  assert.ok(needed.includes('haproxy'));
+  assert.deepEqual(
+    needed.filter((name) => !installed.includes(name)),
+    []
+  );
+});
+
 it('the parts lint and rust each run rustfmt and clippy, and a whole run does so once', () => {
   for (const parts of [['lint'], ['rust'], ['rust', 'lint', 'js']]) {
     const names = toolSteps(parts).map(({ name }) => name);
