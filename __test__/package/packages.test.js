@@ -5,7 +5,7 @@ const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { describe, it } = require('node:test');
+const { before, describe, it } = require('node:test');
 const { PLATFORMS } = require('../../lib/connection/native/platforms');
 const { binaryName } = require('../../lib/connection/native/find-native');
 const { check } = require('../../scripts/release/check-artifacts');
@@ -81,8 +81,12 @@ describe('the packages', () => {
   });
 });
 
-describe('the tarball of the main package', async () => {
-  const { unpacked, fields } = await opened(packRoot);
+describe('the tarball of the main package', () => {
+  let unpacked;
+  let fields;
+  before(async () => {
+    ({ unpacked, fields } = await opened(packRoot));
+  });
 
   it('depends on every platform package at the same version', () => {
     const expected = PLATFORMS.map(({ abi }) => [`@jambonz/redis-native-${abi}`, manifest.version]);
@@ -153,10 +157,15 @@ it('the tarball of npm run pack contains the addon, and is restricted to its pla
   assert.deepEqual(await failures(tarball), []);
 });
 
-describe('the tarball of npm run pack:vendor', async () => {
+describe('the tarball of npm run pack:vendor', () => {
   const binary = path.join(ROOT, binaryName());
   const binaries = Object.fromEntries(PLATFORMS.map(({ abi }) => [abi, binary]));
-  const { tarball, unpacked, fields } = await opened((folder) => packVendor(binaries, folder));
+  let tarball;
+  let unpacked;
+  let fields;
+  before(async () => {
+    ({ tarball, unpacked, fields } = await opened((folder) => packVendor(binaries, folder)));
+  });
 
   it('contains all addons, and has no dependencies, scripts or platform restrictions', () => {
     for (const { abi } of PLATFORMS) assert.ok(filesIn(unpacked).includes(`redis-native.${abi}.node`), abi);
