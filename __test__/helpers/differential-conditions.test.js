@@ -46,8 +46,7 @@ async function outcomesOf(t, implementation, play, args = []) {
     t.after(() => Promise.all([helpers.client.disconnect(), db.close()]));
     for (const command of [['SELECT', sides.length], ...seedOf(name)]) await db.command(...command);
     await helpers.client.ping();
-    // realtimedb-helpers lacks a helper that only this package has.
-    sides.push({ db, logger, helpers, call: async () => helpers[name]?.(...given) });
+    sides.push({ db, logger, helpers, call: async () => helpers[name](...given) });
   }
 
   const callAll = () => Promise.all(sides.map(({ call }) => call().catch((error) => error)));

@@ -8,41 +8,12 @@ const { after, before, describe, it, mock } = require('node:test');
 const { inspect, isDeepStrictEqual } = require('node:util');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { CALLS } = require('../support/cases/every-helper');
-const { helpersOf, ours, rdh } = require('../support/implementations');
+const { CASES, GATEWAY_FIELDS, NOW_MS, comparableData, seedOf } = require('../support/cases/helper-data');
+const { ours, rdh } = require('../support/implementations');
 const { outcomeOf } = require('../support/outcome');
 const { RecordingLogger } = require('../support/recording-logger');
 
-const NOW_MS = 1_800_000_000_000;
-
-const GATEWAY_FIELDS = ['carrier', String(NOW_MS / 1000 + 30), 'expired', '1'];
 const UNCLEANED_GATEWAY = ['eph-gw-ip:10.0.0.1', GATEWAY_FIELDS, false];
-
-/** Each helper finds data that it changes, and more of it than one call may take. */
-const SEEDS = [
-  [/^(?:retrieve|delete|incr|decr)Key/, [['SET', 'k', 5]]],
-  [/SortedSet($|[A-Z])|^sortedSet/, [['ZADD', 'k', 1, '1:first', 2, '2:second']]],
-  [/Set$/, [['SADD', 'k', 'SECRET', 'other']]],
-  [/^retrieveHash/, [['HSET', 'k', 'field', 'value']]],
-  [/List$|^(?:getListPosition|pushBack|popFront)/, [['RPUSH', 'k', 'SECRET', 'second']]],
-  [/^getCallCount/, [['MSET', 'incalls:account:acct', 1, 'outcalls:account:acct', 2]]],
-  [/^listQueues/, [['RPUSH', 'queue:acct:q', 'first']]],
-  [/^listSortedSets/, [['ZADD', 'queue:acct:q', 1, '1:first']]],
-  [/^listConferences/, [['HSET', 'conf:acct:c', 'field', 'value']]],
-  [/Gateway/, [['HSET', 'eph-gw-ip:10.0.0.1', ...GATEWAY_FIELDS]]],
-  [
-    /Call/,
-    [
-      ['HSET', 'call:acct:sid', 'callSid', 'sid'],
-      ['ZADD', 'active-call-sids', 1, 'call:acct:sid', 2, 'call:other:expired']
-    ]
-  ]
-];
-
-const byText = (call) => [inspect(call, { breakLength: Number.POSITIVE_INFINITY }), call];
-/** A helper that only this package has cannot be compared. */
-const COMPARABLE = new Set(helpersOf(rdh));
-const CASES = new Map(CALLS.filter(([, name]) => COMPARABLE.has(name)).map(([, ...call]) => byText(call)));
 
 const FAULTS = {
   'a reset before the request arrives': () => ({ arrives: false }),
@@ -63,7 +34,7 @@ async function startSide(implementation) {
   return { server, proxy, helpers, logger, stop, db: { command: (...args) => server.cli(...args) } };
 }
 
-/** Returns the result of a call and the data after it. Expiries only count as present, because time passes. */
+/** Returns the result of a call and the data after it. */
 async function run(side, call, reset) {
   const [name] = call;
   const awaitingLateCommands = async (...args) => {
@@ -76,13 +47,10 @@ async function run(side, call, reset) {
     }
   };
 
-  const seed = SEEDS.find(([names]) => names.test(name))?.[1];
+  const seed = seedOf(name);
   const helpers = { [name]: awaitingLateCommands };
   const { results, state } = await outcomeOf({ ...side, helpers }, { seed, calls: [call] });
-  // The value of this lock is random in this package, and fixed in realtimedb-helpers.
-  if (state['purge-calls-lock']) state['purge-calls-lock'].value = 'locked';
-  const data = Object.entries(state).map(([key, { value, expires }]) => [key, value, expires !== 'never']);
-  return { result: results[0], data };
+  return { result: results[0], data: comparableData(state) };
 }
 
 /** Returns the outcomes of a call with the fault at its first step, at its second, and so on. */

@@ -3,6 +3,7 @@
 // The calls and the data with which the helpers are compared with realtimedb-helpers under faults.
 
 const { inspect } = require('node:util');
+const { helpersOf, rdh } = require('../implementations');
 const { CALLS } = require('./every-helper');
 
 /** The tests fix the clock at this time, because timestamps must be equal on both sides. */
@@ -44,7 +45,9 @@ const comparableData = (state) =>
   ]);
 
 const byText = (call) => [inspect(call, { breakLength: Number.POSITIVE_INFINITY }), call];
+/** A helper that only this package has cannot be compared. */
+const COMPARABLE = new Set(helpersOf(rdh));
 /** Each distinct call of a helper, under its text. */
-const CASES = new Map(CALLS.map(([, ...call]) => byText(call)));
+const CASES = new Map(CALLS.filter(([, name]) => COMPARABLE.has(name)).map(([, ...call]) => byText(call)));
 
 module.exports = { CASES, GATEWAY_FIELDS, NOW_MS, comparableData, seedOf };
