@@ -6,8 +6,10 @@ const assert = require('node:assert/strict');
 const net = require('node:net');
 const { it } = require('node:test');
 const { connect, replicasAt } = require('../../cli/connection/instance');
+const { describeOld } = require('../../cli/deployment/old-redis');
+const { findRedis } = require('../../scripts/servers/redis-binary');
 const { examine } = require('../support/examine');
-const { sentinelsFor } = require('../support/fixtures');
+const { redisFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 const { reportOn, rowsIn } = require('./reports');
 
@@ -55,4 +57,26 @@ it('a backup does not count as a replica, neither while it runs nor afterwards',
     findings.find(({ id }) => id === 'no-candidate').text,
     `no replica can be promoted: ${at(replicas[0])} is down`
   );
+});
+
+it('a running backup does not prevent a migration, but a replica does', async (t) => {
+  if (Number.parseFloat((await findRedis()).version) < 6.2) return t.skip('not applicable before Redis 6.2');
+  const [old, replica] = await Promise.all([redisFor(t), redisFor(t)]);
+  const address = { host: old.host, port: old.port };
+  const hasConnected = async (count) =>
+    (await old.cli('INFO', 'replication')).includes(`connected_slaves:${count}`);
+  process.env.JAMBONES_REDIS_HOST = old.host;
+  t.after(() => delete process.env.JAMBONES_REDIS_HOST);
+
+  await old.cli('CONFIG', 'SET', 'repl-diskless-sync', 'yes');
+  await old.cli('CONFIG', 'SET', 'repl-diskless-sync-delay', 600);
+  const backup = net.connect(old.port, old.host).on('error', () => {});
+  t.after(() => backup.destroy());
+  backup.once('data', () => backup.write('SYNC\r\n')).write('REPLCONF capa eof\r\n');
+  await pollUntil(() => hasConnected(1));
+  assert.equal((await describeOld(address)).port, old.port);
+
+  await replica.cli('REPLICAOF', old.host, old.port);
+  await pollUntil(() => hasConnected(2));
+  await assert.rejects(describeOld(address), /it has replicas already/);
 });

@@ -3,7 +3,7 @@
 const { toText } = require('../shared/address');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { readConfiguration } = require('../connection/configuration');
-const { parseInfo, toObject } = require('../connection/replies');
+const { isBackup, parseFields, parseInfo, toObject } = require('../connection/replies');
 const { dial } = require('../connection/dial');
 const { PAGE, USERS } = require('../facts/migration-progress');
 
@@ -73,6 +73,17 @@ async function settingsOf(client) {
 const bytesOf = (size) => Number.parseInt(size, 10) * 2 ** (/g/i.test(size) ? 30 : 20);
 
 /**
+ * @param {Record<string, string>} info
+ * @returns {boolean} false if only backups are connected, which the Sentinels cannot promote
+ */
+function hasReplicas(info) {
+  const backups = Object.entries(info).filter(
+    ([field, text]) => /^slave\d+$/.test(field) && isBackup(parseFields(text, ','))
+  );
+  return Number(info.connected_slaves) !== backups.length;
+}
+
+/**
  * @param {any} client
  * @param {string} [memory]
  * @returns {Promise<Omit<Old, keyof Address>>}
@@ -89,8 +100,7 @@ async function examine(client, memory) {
     );
 
   if (info.role !== 'master') throw new Error(`it is a replica of ${info.master_host}:${info.master_port}`);
-  if (info.connected_slaves !== '0')
-    throw new Error('it has replicas already, which Sentinels would promote');
+  if (hasReplicas(info)) throw new Error('it has replicas already, which Sentinels would promote');
   if (memory && bytesOf(memory) < Number(info.used_memory)) {
     throw new Error(`it uses ${info.used_memory_human}, more than --memory ${memory}`);
   }
