@@ -114,6 +114,20 @@ function withCommandName(error, name) {
   return error;
 }
 
+/**
+ * Adds properties that only this package reads. They are not enumerable, so they reach no log.
+ * @template {object} T
+ * @param {T} target an error or a warning
+ * @param {Record<string, unknown>} properties those that are undefined are left out
+ * @returns {T}
+ */
+function withHiddenProperties(target, properties) {
+  for (const [name, value] of Object.entries(properties))
+    if (value !== undefined)
+      Object.defineProperty(target, name, { value, writable: true, configurable: true });
+  return target;
+}
+
 /** Redis 6 and older put the position in the script before the error of a command, and before its code. */
 const SCRIPT_POSITION =
   /^(?:ERR Error running script \(call to \w+\): )?(?:@user_script: ?\d+: )+-?(?=[A-Z]+ )/;
@@ -142,4 +156,5 @@ exports.MaxRetriesPerRequestError = MaxRetriesPerRequestError;
 exports.closedError = closedError;
 exports.unwrapScriptError = unwrapScriptError;
 exports.withCommandName = withCommandName;
+exports.withHiddenProperties = withHiddenProperties;
 exports.messageWithCode = messageWithCode;

@@ -74,6 +74,14 @@ export interface Native {
   health(): import('../index.js').CoreHealth;
 }
 
+/** Why a connection attempt has failed. A `ConnectionError` has these as properties that are not enumerable. */
+export interface FailureCause {
+  /** The step that has failed. Only a timeout has `connect`. An error reply, and an error about all Sentinels, have none. */
+  failedStep?: 'connect' | 'tls' | 'login';
+  /** What the server has done or demanded in the TLS handshake. */
+  tlsFault?: 'client-certificate' | 'name' | 'plain-text' | 'closed';
+}
+
 /** A connection event or a request from the addon. Notices are created in `src/binding/objects.rs`. */
 export type Notice =
   | { kind: 'connecting' }
@@ -86,10 +94,30 @@ export type Notice =
   /** Requests the delay before the next attempt. JavaScript responds with `retryIn`. */
   | { kind: 'retry'; failures: number; sentinels?: boolean }
   /** `isLoginRejected`: the node, or one of the Sentinels, has rejected the credentials or requires some. */
-  | { kind: 'error'; code: string; message: string; node?: Address; isLoginRejected: boolean }
-  | { kind: 'warning'; code: WarningCode; message: string; hasLeftSilentMaster?: undefined }
+  | ({
+      kind: 'error';
+      code: string;
+      message: string;
+      node?: Address;
+      isLoginRejected: boolean;
+    } & FailureCause)
+  | {
+      kind: 'warning';
+      code: WarningCode;
+      message: string;
+      server?: undefined;
+      hasLeftSilentMaster?: undefined;
+    }
+  /** `server` is the `host:port` of the server that the warning is about. */
+  | { kind: 'warning'; code: WarningCode; message: string; server: string; hasLeftSilentMaster?: undefined }
   /** After `socketTimeout`, the connection has moved to another master at the same address. */
-  | { kind: 'warning'; code: 'REDIS_MASTER_MOVED'; message: string; hasLeftSilentMaster: true }
+  | {
+      kind: 'warning';
+      code: 'REDIS_MASTER_MOVED';
+      message: string;
+      server?: undefined;
+      hasLeftSilentMaster: true;
+    }
   | { kind: 'failover'; failover: FailoverReport }
   /** Requests the reachable address for an announced one. JavaScript responds with `translate`. */
   | { kind: 'translate'; node: Address }

@@ -21,6 +21,32 @@ struct Inner {
     node: Option<Address>,
     option: Option<&'static str>,
     is_login_rejected: bool,
+    failed_step: Option<FailedStep>,
+    tls_fault: Option<TlsFault>,
+}
+
+/// The step of a connection attempt that has failed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FailedStep {
+    /// The TCP connection has timed out.
+    Connect,
+    /// The TLS handshake has failed or timed out.
+    Tls,
+    /// The commands of the handshake have got no usable reply. An error reply does not count.
+    Login,
+}
+
+/// What the server has done or demanded in the TLS handshake.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TlsFault {
+    /// It requires a client certificate, or may do so.
+    ClientCertificate,
+    /// Its certificate is for another name.
+    Name,
+    /// It has replied without TLS.
+    PlainText,
+    /// It has closed the connection.
+    Closed,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,8 +100,15 @@ impl Kind {
 
 impl Error {
     fn new(kind: Kind, message: impl Into<String>) -> Self {
-        let message = message.into();
-        Self(Box::new(Inner { kind, message, node: None, option: None, is_login_rejected: false }))
+        Self(Box::new(Inner {
+            kind,
+            message: message.into(),
+            node: None,
+            option: None,
+            is_login_rejected: false,
+            failed_step: None,
+            tls_fault: None,
+        }))
     }
 
     /// An error of the operating system during `what`.
@@ -144,6 +177,7 @@ impl Error {
     /// A timeout after connecting. The kernel of a hung or paused server still accepts connections.
     pub fn unanswered(limit: Duration) -> Self {
         Self::timed_out_after("the login", limit, "connected, but the server does not reply")
+            .during(FailedStep::Login)
     }
 
     /// A failed TLS handshake or a broken TLS stream.
@@ -329,6 +363,30 @@ impl Error {
     /// The option whose value is invalid.
     pub fn option(&self) -> Option<&'static str> {
         self.0.option
+    }
+
+    /// The step of the connection attempt that has failed. An error about all Sentinels has none.
+    pub fn failed_step(&self) -> Option<FailedStep> {
+        self.0.failed_step
+    }
+
+    /// The cause of a failed TLS handshake, if it is one that doctor has advice for.
+    pub fn tls_fault(&self) -> Option<TlsFault> {
+        self.0.tls_fault
+    }
+
+    /// Sets what [`Error::failed_step`] returns.
+    #[must_use]
+    pub fn during(mut self, step: FailedStep) -> Self {
+        self.0.failed_step = Some(step);
+        self
+    }
+
+    /// Sets what [`Error::tls_fault`] returns.
+    #[must_use]
+    pub fn with_tls_fault(mut self, fault: Option<TlsFault>) -> Self {
+        self.0.tls_fault = fault;
+        self
     }
 
     /// Sets what [`Error::is_login_rejected`] returns.

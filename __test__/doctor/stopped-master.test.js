@@ -25,7 +25,9 @@ const eachMasterView = (change) => (facts) => {
 
 const FAULTS = {
   'is killed': failedReach('ECONNREFUSED'),
-  hangs: failedReach('ETIMEDOUT', 'the login timed out: connected, but the server does not reply'),
+  hangs: failedReach('ETIMEDOUT', 'the login timed out: connected, but the server does not reply', {
+    failedStep: 'login'
+  }),
   'has lost power': { ...failedReach('ETIMEDOUT'), dropped: { from: '10.0.0.5', to: '10.0.0.1:6379' } },
   'has no route': failedReach('EHOSTUNREACH'),
   'has lost its name': failedReach('ENOTFOUND')

@@ -1,7 +1,5 @@
 'use strict';
 
-const { describeFailure } = require('../../cli/connection/failure');
-
 /** @typedef {import('../../cli/facts/types').Facts} Facts */
 
 const MASTER = '10.0.0.1:6379';
@@ -165,8 +163,9 @@ function standaloneFacts() {
 
 /**
  * @param {string} code
+ * @param {import('../../lib/types').FailureCause} [cause]
  * @returns {import('../../cli/connection/types').Reach} of a connection that has failed with this error
  */
-const failedReach = (code, message = 'no') => ({ ok: false, ms: 3, ...describeFailure({ code, message }) });
+const failedReach = (code, message = 'no', cause = {}) => ({ ok: false, ms: 3, code, message, ...cause });
 
 module.exports = { failedReach, healthyFacts, standaloneFacts };

@@ -39,7 +39,9 @@ const NODE_CASES = {
   ],
   'the server rejects the client after the handshake': [
     (f) => {
-      f.nodes[0].reach = down('ERR_REDIS_TLS', 'received fatal alert: CertificateRequired');
+      f.nodes[0].reach = down('ERR_REDIS_TLS', 'received fatal alert: CertificateRequired', {
+        tlsFault: 'client-certificate'
+      });
     },
     ['node-unreachable', 'failure', /set JAMBONES_REDIS_TLS_CERT_FILE/]
   ],
@@ -58,7 +60,7 @@ const NODE_CASES = {
   ],
   'the master accepts connections but does not reply': [
     (f) => {
-      f.nodes[0].reach = down('ETIMEDOUT', 'the login (3s; connected, but does the server hang?) timed out');
+      f.nodes[0].reach = down('ETIMEDOUT', 'the login timed out', { failedStep: 'login' });
     },
     ['node-unreachable', 'failure', /the process does not reply/]
   ],
@@ -209,7 +211,11 @@ const NODE_CASES = {
     ['node-unreachable', 'failure', /invalid peer certificate.*Certificate requirements/]
   ],
   'a password is not needed': [
-    (f) => Object.assign(f.client, { needless: ['10.0.0.1:6379 is given a password and has none'] }),
+    (f) =>
+      Object.assign(f.client, {
+        needless: ['it is given a password and has none'],
+        servers: ['10.0.0.1:6379']
+      }),
     ['password-not-needed', 'warning', /requirepass.*unset JAMBONES_REDIS_SENTINEL_PASSWORD\./]
   ]
 };

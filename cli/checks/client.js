@@ -46,9 +46,8 @@ function checkClient({ client, nodes, sentinels, configuration }, others) {
       'client',
       `a client with these settings is ready after ${rounded(client.readyAfter ?? 0)} ms, on ${client.node}`
     ),
-    ...(client.needless ?? []).map((message) => {
-      // The client's warning has no property for its server.
-      const named = [...sentinels, ...nodes].filter(({ address }) => message.includes(address));
+    ...(client.needless ?? []).map((message, index) => {
+      const named = [...sentinels, ...nodes].filter(({ address }) => address === client.servers?.[index]);
       const isSentinel = sentinels.some((sentinel) => named.includes(sentinel));
       const { password } = credentialVariables(configuration, isSentinel);
       const advice = `Either ${requirePasswordAdvice(configuration, isSentinel, password)}`;

@@ -3,7 +3,6 @@
 const { Redis } = require('../../lib/client/redis');
 const { ConnectionError } = require('../../lib/errors');
 const { toText, translated } = require('../shared/address');
-const { describeFailure } = require('./failure');
 const { connectionOwners, sourceAddressFor } = require('./local-sockets');
 
 /** Long enough for DNS, TCP, TLS and AUTH with a round trip of 300 ms. */
@@ -78,11 +77,8 @@ async function dial(options) {
   } catch (error) {
     client?.disconnect();
 
-    const reach = {
-      ok: false,
-      ms: performance.now() - start,
-      ...describeFailure(/** @type {any} */ (error))
-    };
+    const { code, message, failedStep, tlsFault } = /** @type {any} */ (error);
+    const reach = { ok: false, ms: performance.now() - start, code, message, failedStep, tlsFault };
     const server = translated({ host: options.host, port: options.port }, options.natMap);
     return { reach: { ...reach, ...(await diagnose(server, reach)) } };
   }

@@ -1,18 +1,15 @@
 // The settings of an app, and the result of connecting with them. They appear in `--json`, so they hold no secrets.
 
+import type { FailureCause } from '../../lib/types';
 import type { Address } from '../shared/types';
 
 /** The result of connecting with the app's credentials. */
-export interface Reach {
+export interface Reach extends FailureCause {
   ok: boolean;
   /** The time until the connection was ready or failed. */
   ms: number;
   code?: string;
   message?: string;
-  /** The step that has failed, if the error names it. Only a timeout names `connect`. */
-  failedStep?: 'connect' | 'tls' | 'login';
-  /** What the server has done or demanded in the TLS handshake. */
-  tlsFault?: 'client-certificate' | 'name' | 'plain-text' | 'closed';
   /** Set if the TCP connection timed out. */
   dropped?: { from: string; to: string };
   /** Set if `maxclients` is reached: the connections that are visible from this machine. */

@@ -16,8 +16,12 @@ async function collectClient(options, timeoutMs) {
 
   /** @type {string[]} */
   const needless = [];
-  client.on('warning', (/** @type {any} */ { code, message }) => {
-    if (code === 'REDIS_PASSWORD_NOT_NEEDED') needless.push(message);
+  /** @type {string[]} */
+  const servers = [];
+  client.on('warning', (/** @type {any} */ { code, message, server }) => {
+    if (code !== 'REDIS_PASSWORD_NOT_NEEDED') return;
+    needless.push(message);
+    servers.push(server);
   });
   /** @type {string | undefined} */
   let node;
@@ -31,7 +35,7 @@ async function collectClient(options, timeoutMs) {
     const first = await Promise.race([connectNow(client), sleep(timeoutMs, timeoutError, { ref: false })]);
     if (first === timeoutError) return { error: timeoutError };
     const readyAfter = performance.now() - start;
-    return { readyAfter, node, needless, certificateExpiry: client.stats().certificateExpiry };
+    return { readyAfter, node, needless, servers, certificateExpiry: client.stats().certificateExpiry };
   } catch (error) {
     const { code, message } = /** @type {any} */ (error);
     return { error: { code, message } };

@@ -228,6 +228,8 @@ export interface ClientFacts {
   node?: string;
   /** One message for each server that was sent a password but does not require one. */
   needless?: string[];
+  /** The address of the server for each message in `needless`. `--json` leaves it out. */
+  servers?: string[];
   /** Seconds until the first certificate of each kind expires. */
   certificateExpiry?: { server?: number; ca?: number; client?: number };
 }

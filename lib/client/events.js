@@ -2,7 +2,7 @@
 
 const { AsyncResource } = require('node:async_hooks');
 const { nextTick } = require('../clock');
-const { ConnectionError, messageWithCode } = require('../errors');
+const { ConnectionError, messageWithCode, withHiddenProperties } = require('../errors');
 const { escapeControlChars } = require('../escape-control-chars');
 
 /**
@@ -78,13 +78,14 @@ class ClientEvents {
   /**
    * @param {import('../..').WarningCode} code
    * @param {string} message
+   * @param {string} [server] the address of the server that the warning is about
    */
-  warn(code, message) {
+  warn(code, message, server) {
     if (WARN_ONCE.has(code)) {
       if (this.#warnedOnce.has(message)) return;
       this.#warnedOnce.add(message);
     }
-    this.emit('warning', { code, message });
+    this.emit('warning', withHiddenProperties({ code, message }, { server }));
   }
 }
 

@@ -3,6 +3,7 @@
 
 use super::options::NativeAddress;
 use crate::address::Address;
+use crate::error::{FailedStep, TlsFault};
 use crate::outbox::{FailoverReport, IdentityCheck, Notice, Server};
 use crate::session::SessionHandle;
 use crate::tls::TlsContext;
@@ -40,8 +41,13 @@ pub(super) fn notice(env: &Env, notice: Notice) -> Result<Object<'_>> {
             message = error.message(),
             node => error.node().map(NativeAddress::from),
             isLoginRejected = error.is_login_rejected(),
+            failedStep => error.failed_step().map(step_name),
+            tlsFault => error.tls_fault().map(fault_name),
         ),
         Notice::Warning(code, what) => object!(env, kind = "warning", code = code, message = what),
+        Notice::ServerWarning(code, what, server) => {
+            object!(env, kind = "warning", code = code, message = what, server = server)
+        }
         Notice::SilentMasterMoved(what) => object!(
             env,
             kind = "warning",
@@ -55,6 +61,23 @@ pub(super) fn notice(env: &Env, notice: Notice) -> Result<Object<'_>> {
         Notice::Identity(check) => identity_check(env, *check)?,
         Notice::Ended => object!(env, kind = "ended"),
     })
+}
+
+fn step_name(step: FailedStep) -> &'static str {
+    match step {
+        FailedStep::Connect => "connect",
+        FailedStep::Tls => "tls",
+        FailedStep::Login => "login",
+    }
+}
+
+fn fault_name(fault: TlsFault) -> &'static str {
+    match fault {
+        TlsFault::ClientCertificate => "client-certificate",
+        TlsFault::Name => "name",
+        TlsFault::PlainText => "plain-text",
+        TlsFault::Closed => "closed",
+    }
 }
 
 fn identity_check(env: &Env, check: IdentityCheck) -> Result<Object<'_>> {

@@ -6,7 +6,7 @@ use super::stream::{RawIo, Stream};
 use super::{Connection, Replication, Resolved, note_connected, resolve};
 use crate::address::Address;
 use crate::config::{Config, Endpoint};
-use crate::error::Error;
+use crate::error::{Error, FailedStep};
 use crate::faults::Faults;
 use crate::outbox::Server;
 use crate::tls::{TlsContext, handshake_error, handshake_timed_out, plain_text};
@@ -155,7 +155,7 @@ impl Connector<'_> {
         } else if self.progress.was_connected.load(Ordering::Relaxed) {
             Error::timed_out("the password function")
         } else {
-            Error::timed_out_after("connecting", limit, "")
+            Error::timed_out_after("connecting", limit, "").during(FailedStep::Connect)
         }
     }
 }

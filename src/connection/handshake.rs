@@ -8,6 +8,7 @@
 //! RESP2 is the default, as in ioredis 5, so `HELLO` is only sent on request.
 
 use super::client_list::{Identity, run_id};
+use super::setup::io_error;
 use super::{Connection, Probe, Replication, Role, SetupConnection};
 use crate::config::{Config, ProtocolMode};
 use crate::error::{Error, is_unavailable_command};
@@ -260,7 +261,7 @@ impl<'a> Handshake<'a> {
     fn check_skipped(&self) -> Result<(), Error> {
         match self.skipped_requests().next() {
             Some((name, option, _)) if self.skipped_requests().count() == self.skipped.len() => {
-                let error = Error::io("handshake", &io::ErrorKind::ConnectionReset.into());
+                let error = io_error(&io::ErrorKind::ConnectionReset.into());
                 Err(error.at(name).hint(format_args!(
                     "if a proxy does not support it, remove the option {option}"
                 )))

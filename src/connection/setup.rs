@@ -1,8 +1,9 @@
 //! Request and reply on a connection that carries no commands of the application.
 
 use super::{Connection, Probe, Replication};
-use crate::error::Error;
+use crate::error::{Error, FailedStep};
 use crate::resp::{DecodeError, Decoder, Progress, Reply, Tape, read_reply};
+use crate::tls::fault_after_handshake;
 use redis::Cmd;
 use std::io::{self, IoSlice};
 
@@ -60,7 +61,7 @@ impl<'a> SetupConnection<'a> {
         replies: &mut Vec<Reply>,
     ) -> Result<(), Error> {
         // A write error is reported later: the server may have sent its reason before it closed the connection.
-        let sent = self.send(bytes).await.map_err(|error| Error::io("handshake", &error));
+        let sent = self.send(bytes).await.map_err(|error| io_error(&error));
         for _ in 0..count {
             match self.read_reply().await {
                 Ok(reply) => replies.push(reply),
@@ -102,9 +103,10 @@ impl<'a> SetupConnection<'a> {
             }
 
             if self.unread.len() > MAX_REPLY_BYTES {
-                return Err(Error::protocol("protocol error: handshake reply exceeds 256 KiB"));
+                return Err(Error::protocol("protocol error: handshake reply exceeds 256 KiB")
+                    .during(FailedStep::Login));
             }
-            self.fill().await.map_err(|error| Error::io("handshake", &error))?;
+            self.fill().await.map_err(|error| io_error(&error))?;
         }
     }
 
@@ -132,4 +134,11 @@ impl<'a> SetupConnection<'a> {
             }
         }
     }
+}
+
+/// The error of a socket during the handshake.
+pub(super) fn io_error(error: &io::Error) -> Error {
+    Error::io("handshake", error)
+        .during(FailedStep::Login)
+        .with_tls_fault(fault_after_handshake(error))
 }

@@ -23,6 +23,8 @@ pub enum Notice {
     Error(Error),
     /// A warning for operators: a stable code and a message.
     Warning(&'static str, String),
+    /// A warning about one server: a stable code, a message and the server's address.
+    ServerWarning(&'static str, String, String),
     /// A warning that the client has left a silent server for another master at the same address.
     SilentMasterMoved(String),
     /// A failover is over.
@@ -57,13 +59,15 @@ pub struct IdentityCheck {
 }
 
 impl Notice {
-    /// The warning for a server that is sent a password but requires none.
+    /// The warning for a server that is sent a password but requires none. `server` is `ADDRESS` or `Sentinel ADDRESS`.
     pub fn needless_password(server: impl Display) -> Self {
-        Self::Warning(
+        let server = server.to_string();
+        Self::ServerWarning(
             "REDIS_PASSWORD_NOT_NEEDED",
             format!(
                 "{server} requires no password, although one is configured: anybody who can reach it can use it"
             ),
+            server.trim_start_matches("Sentinel ").to_owned(),
         )
     }
 

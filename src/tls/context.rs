@@ -4,7 +4,7 @@
 //! If the new contents cannot be used, the previous ones stay in use.
 
 use super::client_config::{Loaded, load};
-use super::errors::{explain, failed};
+use super::errors::{explained, failed};
 use super::expiry::{CertificateKind, Expiry, chain_dates};
 use super::issuers::{lasting_chain, presented_chain};
 use super::openssl::OpenSsl;
@@ -190,7 +190,7 @@ impl TlsContext {
             let verifier = Arc::clone(&self.state().loaded.verifier);
             let (own, others) = sent.split_first().ok_or_else(|| failed(host, "no certificate"))?;
             let verdict = verifier.verify_server_cert(own, others, &name, &[], UnixTime::now());
-            verdict.map_err(|error| failed(host, &explain(&error)))?;
+            verdict.map_err(|error| explained(host, &error))?;
         }
 
         if !self.options.asks_identity {

@@ -2,7 +2,7 @@
 
 use super::certificate::{Certificate, Name, SECONDS_PER_DAY};
 use super::openssl::{ChainError, Flaw};
-use crate::error::Error;
+use crate::error::{Error, FailedStep, TlsFault};
 use rustls::pki_types::ServerName;
 use rustls::{AlertDescription, CertificateError, InvalidMessage, OtherError, PeerMisbehaved};
 use std::sync::Arc;
@@ -17,21 +17,30 @@ const SERVER_CERTIFICATE: &str = "the server's certificate";
 /// A certificate may have hundreds of names.
 const MAX_LISTED_NAMES: usize = 10;
 
-/// A rejection by the verifier, as a complete message.
+/// A rejection by the verifier, with a complete message.
 #[derive(Debug)]
-struct Rejection(String);
+struct Rejection {
+    message: String,
+    fault: Option<TlsFault>,
+}
 
 impl fmt::Display for Rejection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        f.write_str(&self.message)
     }
 }
 
 impl std::error::Error for Rejection {}
 
+impl From<Rejection> for rustls::Error {
+    fn from(rejection: Rejection) -> Self {
+        CertificateError::Other(OtherError(Arc::new(rejection))).into()
+    }
+}
+
 /// Carries a message through rustls to [`handshake_error`].
 pub fn rejected(message: impl Into<String>) -> rustls::Error {
-    CertificateError::Other(OtherError(Arc::new(Rejection(message.into())))).into()
+    Rejection { message: message.into(), fault: None }.into()
 }
 
 /// The error for a chain that OpenSSL has rejected.
@@ -64,53 +73,68 @@ fn not_yet_valid(subject: &str, not_before: u64, now: u64) -> String {
     format!("{subject} is not valid yet, for {days} days; check the clock of this machine")
 }
 
-pub fn wrong_name(expected: &ServerName<'_>, presented: &[Name]) -> String {
+pub fn wrong_name(expected: &ServerName<'_>, presented: &[Name]) -> rustls::Error {
     let names: Vec<_> = presented.iter().take(MAX_LISTED_NAMES).map(Name::to_string).collect();
     let only = match presented.len() - names.len() {
         _ if names.is_empty() => String::new(),
         0 => format!(", only for {}", names.join(", ")),
         more => format!(", only for {} and {more} more", names.join(", ")),
     };
-    format!(
+    let message = format!(
         "{SERVER_CERTIFICATE} is not valid for name \"{}\"{only}: \
         add the name to its subjectAltName, or set tls.servername",
         expected.to_str()
-    )
+    );
+    Rejection { message, fault: Some(TlsFault::Name) }.into()
 }
 
 /// The error of a handshake with `host`.
 pub fn handshake_error(host: &str, error: &io::Error) -> Error {
-    let tls = error.get_ref().and_then(|inner| inner.downcast_ref::<rustls::Error>());
-    let reason = match (tls, error.kind()) {
-        (Some(error), _) => explain(error),
-        (None, io::ErrorKind::UnexpectedEof) => {
-            "the server closed the connection (does it speak TLS?)".to_owned()
-        }
-        _ => return Error::io("TLS handshake", error),
-    };
-    failed(host, &reason)
+    if let Some(error) = rustls_error_in(error) {
+        return explained(host, error);
+    }
+    if error.kind() == io::ErrorKind::UnexpectedEof {
+        return failed(host, "the server closed the connection (does it speak TLS?)")
+            .with_tls_fault(Some(TlsFault::Closed));
+    }
+
+    let error = Error::io("TLS handshake", error).during(FailedStep::Tls);
+    let fault = error.is_reset().then_some(TlsFault::Closed);
+    error.with_tls_fault(fault)
+}
+
+/// With TLS 1.3, the demand for a client certificate arrives after the handshake, in place of the first reply.
+pub fn fault_after_handshake(error: &io::Error) -> Option<TlsFault> {
+    let demand = rustls::Error::AlertReceived(AlertDescription::CertificateRequired);
+    (rustls_error_in(error) == Some(&demand)).then_some(TlsFault::ClientCertificate)
+}
+
+fn rustls_error_in(error: &io::Error) -> Option<&rustls::Error> {
+    error.get_ref()?.downcast_ref()
 }
 
 /// The error for a server that replies in plain text.
 pub fn plain_text(host: &str) -> Error {
-    failed(host, PLAIN_TEXT)
+    failed(host, PLAIN_TEXT).with_tls_fault(Some(TlsFault::PlainText))
 }
 
 pub fn failed(host: &str, reason: &str) -> Error {
-    Error::tls(format!("TLS handshake with {host}: {reason}"))
+    Error::tls(format!("TLS handshake with {host}: {reason}")).during(FailedStep::Tls)
 }
 
 /// A server without TLS waits for more data and sends nothing, so the message suggests that cause.
 pub fn handshake_timed_out(limit: Duration) -> Error {
     Error::timed_out_after("the TLS handshake", limit, "does the server speak TLS on this port?")
+        .during(FailedStep::Tls)
 }
 
-pub fn explain(error: &rustls::Error) -> String {
-    match error {
+/// The error for a handshake with `host` that rustls or the verifier has ended.
+pub fn explained(host: &str, error: &rustls::Error) -> Error {
+    let reason = match error {
         rustls::Error::InvalidMessage(
             InvalidMessage::HandshakePayloadTooLarge | InvalidMessage::CertificatePayloadTooLarge,
         ) => "the server's certificate chain exceeds 64 KiB: issue one with fewer names".to_owned(),
-        rustls::Error::InvalidMessage(_) => PLAIN_TEXT.to_owned(),
+        rustls::Error::InvalidMessage(_) => return plain_text(host),
         rustls::Error::AlertReceived(AlertDescription::HandshakeFailure) => format!(
             "the server refused the handshake (HandshakeFailure): it may require a client certificate, \
             or share no cipher with this client, which needs ECDHE (X25519, P-256 or P-384) \
@@ -121,7 +145,18 @@ pub fn explain(error: &rustls::Error) -> String {
         }
         rustls::Error::InvalidCertificate(error) => explain_certificate(error),
         error => error.to_string(),
-    }
+    };
+
+    let fault = match error {
+        rustls::Error::AlertReceived(
+            AlertDescription::HandshakeFailure | AlertDescription::CertificateRequired,
+        ) => Some(TlsFault::ClientCertificate),
+        rustls::Error::InvalidCertificate(CertificateError::Other(OtherError(inner))) => {
+            inner.downcast_ref::<Rejection>().and_then(|rejection| rejection.fault)
+        }
+        _ => None,
+    };
+    failed(host, &reason).with_tls_fault(fault)
 }
 
 fn explain_certificate(error: &CertificateError) -> String {

@@ -97,7 +97,7 @@ impl ServerCertVerifier for Verifier {
         }
 
         if self.checks_name {
-            check_name(&server, name).map_err(|names| rejected(wrong_name(name, &names)))?;
+            check_name(&server, name).map_err(|names| wrong_name(name, &names))?;
         }
         Ok(ServerCertVerified::assertion())
     }

@@ -3,7 +3,7 @@
 const { channel } = require('node:diagnostics_channel');
 const { nextTick } = require('../../clock');
 const { ADMIN, IDEMPOTENT, KEYLESS, NO_RETRY, WRITE, withRetry } = require('../../commands/delivery');
-const { ConnectionError, RedisError, closedError } = require('../../errors');
+const { ConnectionError, RedisError, closedError, withHiddenProperties } = require('../../errors');
 const { defaultRetryDelay, retryDelay } = require('../../options/retry-strategy');
 const { waitUntilReady } = require('./connect');
 const { emitMonitorLines } = require('./monitor');
@@ -186,7 +186,11 @@ class Lifecycle {
     if (notice.kind === 'disconnected') this.#isConnectionLost = true;
     else if (notice.kind === 'ready') this.#isConnectionLost = false;
     else if (notice.kind === 'error') {
-      this.#lastError = new ConnectionError(notice.message, notice.code, notice.node);
+      const { message, code, node, failedStep, tlsFault } = notice;
+      this.#lastError = withHiddenProperties(new ConnectionError(message, code, node), {
+        failedStep,
+        tlsFault
+      });
       this.#isLoginRejected = notice.isLoginRejected;
     }
 
@@ -239,7 +243,7 @@ class Lifecycle {
       case 'error':
         return this.#events.emitError(this.#lastError);
       case 'warning':
-        return this.#events.warn(notice.code, notice.message);
+        return this.#events.warn(notice.code, notice.message, notice.server);
       case 'failover':
         this.#lastFailover = notice.failover;
         failovers.publish({ client: this.#client, report: notice.failover });
