@@ -13,7 +13,7 @@ use super::{Connection, Probe, Replication, Role, SetupConnection};
 use crate::config::{Config, ProtocolMode};
 use crate::error::{Error, is_unavailable_command};
 use crate::login::Credentials;
-use crate::outbox::Notice;
+use crate::outbox::{Notice, Server};
 use crate::resp::Reply;
 use std::io;
 use std::time::Instant;
@@ -282,7 +282,7 @@ impl<'a> Handshake<'a> {
             match command.step {
                 // As in ioredis, a password for a server that has none is not an error.
                 Step::Auth if Error::is_needless_login(text) => {
-                    connection.warn(Notice::needless_password(&connection.node));
+                    connection.warn(Notice::needless_password(Server::Node, &connection.node));
                 }
                 Step::Auth => return Err(self.credentials.rejected(text).at("AUTH")),
                 Step::Select => return Err(Error::no_database(connection.database, text)),

@@ -59,15 +59,15 @@ pub struct IdentityCheck {
 }
 
 impl Notice {
-    /// The warning for a server that is sent a password but requires none. `server` is `ADDRESS` or `Sentinel ADDRESS`.
-    pub fn needless_password(server: impl Display) -> Self {
-        let server = server.to_string();
+    /// The warning for a server that is sent a password but requires none.
+    pub fn needless_password(kind: Server, address: impl Display) -> Self {
+        let prefix = if kind == Server::Sentinel { "Sentinel " } else { "" };
         Self::ServerWarning(
             "REDIS_PASSWORD_NOT_NEEDED",
             format!(
-                "{server} requires no password, although one is configured: anybody who can reach it can use it"
+                "{prefix}{address} requires no password, although one is configured: anybody who can reach it can use it"
             ),
-            server.trim_start_matches("Sentinel ").to_owned(),
+            address.to_string(),
         )
     }
 

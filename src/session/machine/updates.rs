@@ -5,7 +5,7 @@ use crate::address::Address;
 use crate::config::WantedRole;
 use crate::connection::Role;
 use crate::error::Error;
-use crate::outbox::{Notice, Step};
+use crate::outbox::{Notice, Server, Step};
 use crate::sentinel::{Access, Answer, PeerReport, SentinelId, SentinelUpdate};
 use crate::session::actions::{Action, Purpose};
 use crate::time::Millis;
@@ -53,8 +53,8 @@ impl Machine {
             self.actions.push(Action::Notify(self.view.reachable_notice(id)));
         }
         if access.needless_password {
-            let server = format!("Sentinel {}", self.view.name(id));
-            self.actions.push(Action::Notify(Notice::needless_password(server)));
+            let warning = Notice::needless_password(Server::Sentinel, self.view.name(id));
+            self.actions.push(Action::Notify(warning));
         }
         if !access.subscribed {
             self.warn(
