@@ -1,8 +1,10 @@
 'use strict';
 
+const { resultsOfTransaction } = require('../client/pipelines/pipeline-exec');
 const { assertThat } = require('./assertion');
 const { firstError, isEmpty, isOne } = require('./results');
-const { appendStorableFields, isStorable } = require('./storable');
+const { isStorable } = require('./storable');
+const { commandsOf, mayBypassMulti, sendCommands, writeWithMulti } = require('./write-call');
 const { catchAndLog } = require('./catch-and-log');
 const { CALL_SET, makeCallKey } = require('../utils');
 
@@ -28,25 +30,23 @@ function assertIsCallInfo({ callSid, callId, sipStatus, accountSid, callStatus }
 }
 
 /**
- * @param {import('./types').Client} client
  * @param {import('./types').CallLifetimes} lifetimes
  * @param {any} callInfo
  * @param {string} [serviceUrl]
+ * @returns {import('./write-call').CallWrite}
  */
-function writeCall(client, lifetimes, callInfo, serviceUrl) {
+function describeWrite(lifetimes, callInfo, serviceUrl) {
   const { accountSid, callSid, sipStatus } = callInfo;
   // The comparison is strict, as in realtimedb-helpers: the string '100' does not add the call to the set.
   const isNew = sipStatus === 100;
   const addsUrl = isNew && isStorable(serviceUrl) && !Object.hasOwn(callInfo, 'serviceUrl');
-  const fields = appendStorableFields(addsUrl ? ['serviceUrl', serviceUrl] : [], callInfo);
-
-  const key = makeCallKey(accountSid, callSid);
-  const transaction = client
-    .multi()
-    .hmset(key, fields)
-    .expire(key, sipStatus >= 200 ? lifetimes.final : lifetimes.ringing);
-  if (isNew) transaction.zadd(CALL_SET, Date.now(), key);
-  return transaction.exec();
+  return {
+    key: makeCallKey(accountSid, callSid),
+    callInfo,
+    serviceUrl: addsUrl ? serviceUrl : undefined,
+    lifetime: sipStatus >= 200 ? lifetimes.final : lifetimes.ringing,
+    isNew
+  };
 }
 
 /**
@@ -63,7 +63,17 @@ async function updateCallStatus(client, logger, lifetimes, callInfo, serviceUrl)
   const { callSid } = callInfo;
   try {
     assertIsCallInfo(callInfo);
-    const results = await writeCall(client, lifetimes, callInfo, serviceUrl);
+    const write = describeWrite(lifetimes, callInfo, serviceUrl);
+
+    /** @type {any[] | null} */
+    let results;
+    if (mayBypassMulti(client)) {
+      const commands = commandsOf(write);
+      const replies = await sendCommands(client, commands, write);
+      if (replies[replies.length - 1]?.[0] === 'OK') return true;
+      results = resultsOfTransaction(/** @type {any} */ (client), commands, replies);
+    } else results = await writeWithMulti(client, write);
+
     const stored = results?.[0][1] === 'OK';
     if (!stored)
       logger.info({ err: firstError(results) }, `updateCallStatus: call ${callSid} was not stored`);

@@ -34,7 +34,7 @@ export interface Batch {
 }
 
 export interface Client {
-  options: { stringNumbers?: boolean };
+  options: { keyPrefix?: string | Buffer; reconnectOnError?: unknown; stringNumbers?: boolean };
   incr(...args: Args): Promise<number>;
   decr(...args: Args): Promise<number>;
   del(...args: Args): Promise<number>;

@@ -90,6 +90,8 @@ function transformArguments(name, given) {
  */
 const replyTransformer = (name) => (replyTransformers.size > 0 ? replyTransformers.get(name) : undefined);
 
+const hasTransformers = () => argumentTransformers.size + replyTransformers.size > 0;
+
 /**
  * @param {import('../pipelines/pipeline').QueuedCommand[]} queue
  * @param {import('../pipelines/pipeline').Result[]} results
@@ -104,6 +106,7 @@ function invokeCallbacks(queue, results, first) {
 }
 
 module.exports = {
+  hasTransformers,
   invokeCallbacks,
   nodeify,
   replyTransformer,

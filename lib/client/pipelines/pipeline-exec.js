@@ -28,6 +28,7 @@ const { coreOf, stateOf } = require('../handle');
 /** @typedef {import('../redis').Redis} Redis */
 /** @typedef {import('./pipeline').QueuedCommand} QueuedCommand */
 /** @typedef {import('./pipeline').Result} Result */
+/** @typedef {import('../../connection/encode').Argument} Argument */
 
 /**
  * Sends the commands of `pipeline()` in order. Each is a separate request with its own retries, except that a
@@ -172,12 +173,50 @@ const toResult = (reply) => (reply instanceof Error ? [reply] : [null, reply]);
 function requestTransaction(client, queue, unsafe) {
   try {
     const { commands, flags, asBytes } = toTransactionRequest(queue, unsafe);
-    const { core, retry, commandFlags, deadline, isHelper } = stateOf(client);
-    const requestFlags = withRetry(asBytes ? flags | BYTES : flags, retry) | commandFlags;
-    return core.watches.execute({ commands, flags: requestFlags, deadline, isHelper });
+    return sendTransaction(client, commands, asBytes ? flags | BYTES : flags);
   } catch (error) {
     return Promise.reject(error);
   }
+}
+
+/**
+ * @param {Redis} client
+ * @param {Argument[][]} commands from MULTI to EXEC
+ * @param {number} flags
+ * @returns {Promise<any[]>} the replies, including error replies
+ */
+function sendTransaction(client, commands, flags) {
+  const { core, retry, commandFlags, deadline, isHelper } = stateOf(client);
+  return core.watches.execute({
+    commands,
+    flags: withRetry(flags, retry) | commandFlags,
+    deadline,
+    isHelper
+  });
+}
+
+/** @type {(commands: string[][]) => QueuedCommand[]} */
+const toQueue = (commands) =>
+  commands.map((args) => ({ name: args[0], args, asBytes: false, callback: undefined }));
+
+/**
+ * @param {string[][]} commands from MULTI to EXEC, with their names in lower case
+ * @returns {number} the flags for `sendTransaction`
+ */
+function flagsOfTransaction(commands) {
+  const queue = toQueue(commands);
+  return toTransactionRequest(queue, writesAfterReads(queue)).flags;
+}
+
+/**
+ * Converts the replies of `sendTransaction` to the result of `exec()`, or throws its error.
+ * @param {Redis} client
+ * @param {string[][]} commands
+ * @param {any[]} replies
+ */
+function resultsOfTransaction(client, commands, replies) {
+  const queue = toQueue(commands);
+  return settleTransaction(client, queue, inspectErrors(client, queue, replies));
 }
 
 /**
@@ -204,7 +243,7 @@ const wantsBytes = (queue) => queue.some(({ asBytes }) => asBytes);
  * @param {Set<QueuedCommand> | undefined} unsafe
  */
 function toTransactionRequest(queue, unsafe) {
-  /** @type {import('../../connection/encode').Argument[][]} */
+  /** @type {Argument[][]} */
   const commands = [];
   let flags = TRANSACTION | REPLAYABLE | ONE_KEY | NAMES_KEYS;
   if (unsafe === undefined || !queue.some((queued) => unsafe.has(queued))) flags |= IDEMPOTENT;
@@ -277,4 +316,4 @@ function convertExecReply(client, queue, executed) {
   });
 }
 
-module.exports = { execPipeline, execTransaction };
+module.exports = { execPipeline, execTransaction, flagsOfTransaction, resultsOfTransaction, sendTransaction };

@@ -1,0 +1,99 @@
+'use strict';
+
+// The transaction of `updateCallStatus`. It makes up four of a phone call's nine requests, so it bypasses `multi()`
+// unless the app could notice that. The flags and the errors still come from the code of `multi()`.
+
+const { hasTransformers } = require('../client/api/callbacks');
+const { coreOf } = require('../client/handle');
+const { Pipeline } = require('../client/pipelines/pipeline');
+const { flagsOfTransaction, sendTransaction } = require('../client/pipelines/pipeline-exec');
+const { Redis } = require('../client/redis');
+const { CALL_SET } = require('../utils');
+const { appendStorableFields } = require('./storable');
+
+/** @import { Client, Result } from './types' */
+/**
+ * @typedef {object} CallWrite
+ * @property {string} key
+ * @property {Record<string, unknown>} callInfo
+ * @property {unknown} serviceUrl is stored too, unless it is undefined
+ * @property {number} lifetime in seconds
+ * @property {boolean} isNew the call is also added to the set of calls
+ */
+
+const MULTI = ['multi'];
+const EXEC = ['exec'];
+const { multi } = Redis.prototype;
+const { exec, expire, hmset, zadd } = /** @type {any} */ (Pipeline.prototype);
+
+/**
+ * The flags of an update and of a new call, by their lifetime. No other value affects them.
+ * @type {Map<number, number>[]}
+ */
+const knownFlags = [new Map(), new Map()];
+
+/**
+ * @param {Client} client
+ * @returns {boolean} false if a stub, an option or a transformer applies to the commands of a transaction
+ */
+function mayBypassMulti(client) {
+  if (client.multi !== /** @type {unknown} */ (multi) || hasTransformers()) return false;
+  const { keyPrefix, reconnectOnError } = client.options;
+  const own = /** @type {any} */ (coreOf(client).scripts.pipelineMethods ?? Pipeline.prototype);
+  const isOriginal = own.exec === exec && own.hmset === hmset && own.expire === expire && own.zadd === zadd;
+  return isOriginal && keyPrefix === '' && !reconnectOnError;
+}
+
+/**
+ * @param {any[]} args
+ * @param {CallWrite} write
+ */
+function appendFields(args, { callInfo, serviceUrl }) {
+  if (serviceUrl !== undefined) args.push('serviceUrl', serviceUrl);
+  return appendStorableFields(args, callInfo);
+}
+
+/**
+ * @param {Client} client
+ * @param {CallWrite} write
+ * @returns {Promise<Result[] | null>}
+ */
+function writeWithMulti(client, write) {
+  const { key, lifetime, isNew } = write;
+  const transaction = client.multi().hmset(key, appendFields([], write)).expire(key, lifetime);
+  if (isNew) transaction.zadd(CALL_SET, Date.now(), key);
+  return transaction.exec();
+}
+
+/**
+ * @param {CallWrite} write
+ * @returns {string[][]} from MULTI to EXEC
+ */
+function commandsOf(write) {
+  const { key, lifetime, isNew } = write;
+  const store = appendFields(['hmset', key], write);
+  for (let at = 3; at < store.length; at += 2)
+    if (typeof store[at] !== 'string') store[at] = String(store[at]);
+
+  const setExpiry = ['expire', key, String(lifetime)];
+  if (!isNew) return [MULTI, store, setExpiry, EXEC];
+  return [MULTI, store, setExpiry, ['zadd', CALL_SET, String(Date.now()), key], EXEC];
+}
+
+/**
+ * @param {Client} client
+ * @param {string[][]} commands
+ * @param {CallWrite} write
+ * @returns {Promise<any[]>} the reply to each command
+ */
+function sendCommands(client, commands, { lifetime, isNew }) {
+  const known = knownFlags[Number(isNew)];
+  let flags = known.get(lifetime);
+  if (flags === undefined) {
+    flags = flagsOfTransaction(commands);
+    known.set(lifetime, flags);
+  }
+  return sendTransaction(/** @type {any} */ (client), commands, flags);
+}
+
+module.exports = { commandsOf, mayBypassMulti, sendCommands, writeWithMulti };
