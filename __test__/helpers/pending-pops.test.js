@@ -156,6 +156,29 @@ describe('in an outage', { concurrency: true }, () => {
     assert.equal(await newest, 'b');
   });
 
+  it('a refusal before the deadline gives a call no shorter deadline', async (t) => {
+    const app = await setUp(t, 'a');
+    const end = await FAULTS['refused writes'](app);
+    app.pop();
+    await untilLate();
+    // A waiting read of the queue makes the client give up the refused request early.
+    const [, newest] = [app.sortedSetLength('q'), app.pop()];
+    await pollUntil(() => app.client.stats().errors.NOREPLICAS > 0);
+    await sleep(2500);
+    await end();
+    assert.equal(await newest, 'a');
+  });
+
+  it('a call that has joined takes nothing from a database that was selected later', async (t) => {
+    const { pop, proxy, client, addToSortedSet } = await setUp(t, '');
+    await proxy.setMode('swallow');
+    const calls = [pop()];
+    await untilLate();
+    calls.push(pop(), client.select(1), addToSortedSet('q', 'a'));
+    await proxy.setMode('pass');
+    assert.deepEqual(await Promise.all(calls), [undefined, undefined, 'OK', 1]);
+  });
+
   it('the queue limits apply to a burst of calls, and closing settles the others', async (t) => {
     const app = await setUp(t, 'a', { queueMaxCommands: 100 });
     await FAULTS['a closed port'](app);

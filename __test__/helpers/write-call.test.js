@@ -52,6 +52,17 @@ for (const [title, prepare] of Object.entries(STATES)) {
   });
 }
 
+it("an enumerable serviceUrl of the call replaces the argument, as in an object's spread", async (t) => {
+  const { updateCallStatus, server } = await setUp(t);
+  for (const enumerable of [true, false]) {
+    await updateCallStatus(
+      Object.defineProperty({ ...CALL }, 'serviceUrl', { value: 'own', enumerable }),
+      'given'
+    );
+    assert.equal(await server.cli('HGET', 'call:a:s', 'serviceUrl'), enumerable ? 'own' : 'given');
+  }
+});
+
 it('keyPrefix applies', async (t) => {
   const { updateCallStatus, server } = await setUp(t, { keyPrefix: 'app:' });
   await updateCallStatus(CALL);

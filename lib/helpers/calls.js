@@ -8,6 +8,8 @@ const { commandsOf, mayBypassMulti, sendCommands, writeWithMulti } = require('./
 const { catchAndLog } = require('./catch-and-log');
 const { CALL_SET, makeCallKey } = require('../utils');
 
+const { propertyIsEnumerable: isEnumerable } = Object.prototype;
+
 const CALL_STATUSES = new Set([
   'trying',
   'ringing',
@@ -39,7 +41,7 @@ function describeWrite(lifetimes, callInfo, serviceUrl) {
   const { accountSid, callSid, sipStatus } = callInfo;
   // The comparison is strict, as in realtimedb-helpers: the string '100' does not add the call to the set.
   const isNew = sipStatus === 100;
-  const addsUrl = isNew && isStorable(serviceUrl) && !Object.hasOwn(callInfo, 'serviceUrl');
+  const addsUrl = isNew && isStorable(serviceUrl) && !isEnumerable.call(callInfo, 'serviceUrl');
   return {
     key: makeCallKey(accountSid, callSid),
     callInfo,

@@ -21,6 +21,7 @@ const { deadlinesOf } = require('../options/deadlines');
 /**
  * @typedef {object} Call
  * @property {Client} client
+ * @property {number} database
  * @property {Take} take
  * @property {number} startedAt
  * @property {(members: string[]) => void} resolve
@@ -143,10 +144,15 @@ class SameCalls {
 
     for (const [i, call] of [...this.#calls].entries()) {
       if (i < results.length) this.#resolve(call, results[i]);
+      // After SELECT, the request would take a caller from another database.
+      else if (call.database !== databaseOf(call.client)) this.#resolve(call, []);
       else this.#send(call, withRemainingTime(call, expiredAfter));
     }
   }
 }
+
+/** @param {Client} client */
+const databaseOf = (client) => coreOf(client).router.database;
 
 /**
  * The deadline of a call counts from its start. The default deadlines depend on the state of the connection, so only
@@ -156,8 +162,9 @@ class SameCalls {
  */
 function withRemainingTime({ client, startedAt }, expiredAfter) {
   const { refused, connected } = deadlinesOf(coreOf(client).options);
-  const limit = refused === connected ? connected : expiredAfter;
-  if (limit === undefined) return client;
+  const limit = refused === connected ? connected : (expiredAfter ?? 0);
+  // The client can also give up a refused request before the shortest deadline. The addon counts whole milliseconds.
+  if (limit < refused - 1) return client;
   return client.withOptions({ deadline: Math.max(1, Math.floor(startedAt + limit - performance.now())) });
 }
 
@@ -209,9 +216,10 @@ function popForNewest(client, args, take) {
   const pops = popsByClient.get(client) ?? new PendingPops();
   popsByClient.set(client, pops);
 
-  const id = JSON.stringify([coreOf(client).router.database, args.map(bytesOf)]);
+  const database = databaseOf(client);
+  const id = JSON.stringify([database, args.map(bytesOf)]);
   return new Promise((resolve, reject) =>
-    pops.add(id, { client, take, startedAt: performance.now(), resolve, reject })
+    pops.add(id, { client, database, take, startedAt: performance.now(), resolve, reject })
   );
 }
 
