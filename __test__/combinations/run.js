@@ -4,6 +4,7 @@
 
 const assert = require('node:assert/strict');
 const path = require('node:path');
+const { asHandle } = require('../support/ioredis-handle');
 const { nextEvent } = require('../support/next-event');
 const { until } = require('./checks');
 const { openDeployment } = require('./deployment');
@@ -92,7 +93,9 @@ async function createContext(job, onEnd) {
     bindHelpers() {
       const { bindHelpers, tolerantLogger } = load('lib/helpers/create-helpers');
       const { client } = context;
-      const handle = isIoredis ? client : load('lib/client/handle').deriveHandle(client, { isHelper: true });
+      const handle = isIoredis
+        ? asHandle(client)
+        : load('lib/client/handle').deriveHandle(client, { isHelper: true });
       return bindHelpers(handle, tolerantLogger(), load('lib/options/environment').callLifetimes());
     },
     connect: (given) => new Redis(given),

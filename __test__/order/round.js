@@ -9,6 +9,7 @@ const { bindHelpers, tolerantLogger } = require('../../lib/helpers/create-helper
 const { callLifetimes } = require('../../lib/options/environment');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { seeded } = require('../../scripts/servers/seeded');
+const { asHandle } = require('../support/ioredis-handle');
 const { chooseConditions, startDeployment } = require('./conditions');
 const { createRecordKeys, findDifference, logger, readData, send, wasExecuted } = require('./oracle');
 const { SCRIPTS, requestGenerator } = require('./requests');
@@ -29,7 +30,7 @@ const { SCRIPTS, requestGenerator } = require('./requests');
 /** @type {CreateHelpers} */
 function helpersOnIoredis(options, log) {
   const client = /** @type {any} */ (new IORedis(options)).on('error', () => undefined);
-  return { client, ...bindHelpers(client, tolerantLogger(log), callLifetimes()) };
+  return { client, ...bindHelpers(asHandle(client), tolerantLogger(log), callLifetimes()) };
 }
 
 /**

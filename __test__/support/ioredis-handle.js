@@ -1,0 +1,15 @@
+'use strict';
+
+const { setState, stateOf } = require('../../lib/client/handle');
+
+/**
+ * Lets this package's helpers run on a client of ioredis. They keep their own state for each core, and read the options
+ * and the database from it.
+ * @param {any} client
+ */
+function asHandle(client) {
+  const state = /** @type {any} */ ({ core: { options: client.options, router: { database: 0 } } });
+  return stateOf(client) ? client : setState(client, state);
+}
+
+module.exports = { asHandle };
