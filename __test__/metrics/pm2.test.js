@@ -26,11 +26,14 @@ const BY_NAME = [
   ['reload', 'sbc-inbound']
 ];
 
-/** The name of its second client shows which process a port belongs to. A logger may start such a thread. */
+/**
+ * The name of its second client shows which process a port belongs to. That client never connects, so only a reference
+ * keeps it from being garbage-collected. A logger may start such a thread.
+ */
 const APP = `
   const helpers = require('@jambonz/realtimedb-helpers');
   helpers({});
-  new helpers.Redis({ lazyConnect: true, connectionName: 'pid-' + process.pid });
+  globalThis.named = new helpers.Redis({ lazyConnect: true, connectionName: 'pid-' + process.pid });
   new (require('node:worker_threads').Worker)(__dirname + '/thread.js');`;
 
 /** @returns {Promise<number | undefined>} the process that serves the metrics of a connected client there */
