@@ -84,9 +84,12 @@ async function outcomeOfKill(deployment, expected) {
   const { master } = deployment;
   const reaches = (failure, check) => happensWithin(failure === expected ? NEVER_MS : AT_LAST_MS, check);
   master.kill();
-  if (!(await reaches('no promotion', async () => (await deployment.masterPort()) !== master.port)))
-    return 'no promotion';
-  const promoted = await deployment.masterNode();
+  let promoted;
+  const isPromoted = async () => {
+    promoted = await deployment.masterNode();
+    return promoted !== master;
+  };
+  if (!(await reaches('no promotion', isPromoted))) return 'no promotion';
   if (!(await reaches('no writes', () => promoted.cli('SET', 'key', 'value')))) return 'no writes';
   if (expected === 'writes') return 'writes';
   // The Sentinels would take ten more seconds to send this.

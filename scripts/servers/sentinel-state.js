@@ -37,10 +37,9 @@ function within(promise) {
  * @param {string} name
  */
 async function addressSeenBy(sentinel, name) {
-  const [seen, address] = await Promise.all([
-    masterSeenBy(sentinel, name),
-    sentinel.cli('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name)
-  ]);
+  // The address is read last, so that the old master never appears with the new epoch.
+  const seen = await masterSeenBy(sentinel, name);
+  const address = await sentinel.cli('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name);
   return { epoch: Number(seen['config-epoch']), port: Number(address[1]) };
 }
 
