@@ -3,6 +3,7 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
+const { Redis } = require('../..');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { sentinelsFor } = require('../support/fixtures');
 const { LONG } = require('../support/long-tests');
@@ -77,6 +78,25 @@ describe('redis-native failover, with a fault during the failover', () => {
     assert.equal(code, 1, text);
     assert.match(inOneLine(text), /does not replicate from \S+ yet/);
     assert.notEqual(await writableMaster(deployment), deployment.master);
+  });
+
+  it('waits for the old master to replicate although that node closes its connections', async (t) => {
+    const deployment = await sentinelsFor(t, { downAfter: 5000, ...SOON });
+    const { master } = deployment;
+    const [, password] = await master.cli('CONFIG', 'GET', 'masterauth');
+    const { shows, ended } = startCommand(['failover', '--yes'], deployment.env);
+    await shows(/has started the failover/);
+    await master.cli('CONFIG', 'SET', 'masterauth', 'wrong');
+    await shows(/is a replica/);
+
+    // A Sentinel also closes the connections of a node that it reconfigures. The script keeps a command waiting.
+    const client = new Redis({ host: master.host, port: master.port });
+    const transaction = client.multi().eval('for i = 1, 1e7 do end', 0).client('KILL', 'TYPE', 'normal');
+    await transaction.exec().finally(() => client.disconnect());
+    await master.cli('CONFIG', 'SET', 'masterauth', password);
+
+    const { code, text } = await ended;
+    assert.equal(code, 0, text);
   });
 
   it('promotes the replica of --to while the other replica is down', LONG, async (t) => {

@@ -2,6 +2,7 @@
 
 const { switchOver } = require('./switchover');
 const { unavailableCommands, blockingFindings, readinessProblems, planOf } = require('./preflight');
+const { TIMEOUT_MS: CONNECT_TIMEOUT_MS } = require('../connection/dial');
 const { roleOf } = require('../connection/instance');
 const { possibleLeaders, unfinishedFailover } = require('./leader');
 const { waitForBestStart } = require('./timing');
@@ -161,12 +162,15 @@ async function execute(prepared, context) {
   });
   if (outcome.loss) notes.push(`Acknowledged writes may be lost: ${outcome.loss}.`);
 
-  // Wait until the old master replicates from the new one, unless it is down.
+  // Wait until the old master replicates from the new one, unless it is down. A lost connection alone does not show
+  // that, because a Sentinel closes the connections of a node that it reconfigures.
   const { address: from, client } = topology.master;
   let isStable = false;
+  let connectedAt = performance.now();
   await until(async () => {
     isStable = (await roleOf(topology.master)).linked && (await topology.isStable());
-    const isOldMasterDown = client.status !== 'ready';
+    if (client.status === 'ready') connectedAt = performance.now();
+    const isOldMasterDown = performance.now() - connectedAt > CONNECT_TIMEOUT_MS;
     return isStable || isOldMasterDown;
   }, STABLE_TIMEOUT_MS);
 
