@@ -8,6 +8,7 @@ const { setImmediate: nextIteration, setTimeout: sleep } = require('node:timers/
 const createHelpers = require('../..');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
 const { redisFor } = require('../support/fixtures');
+const { LONG } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { untilLate } = require('../support/until-late');
 
@@ -167,6 +168,33 @@ describe('in an outage', { concurrency: true }, () => {
     await sleep(2500);
     await end();
     assert.equal(await newest, 'a');
+  });
+
+  it('a refusal before the deadline gives a call no longer deadline', LONG, async (t) => {
+    const app = await setUp(t, 'a');
+    await FAULTS['refused writes'](app);
+    app.pop();
+    await untilLate();
+    const newest = app.pop();
+    await sleep(9000);
+    await app.sortedSetLength('q');
+    // Six of the call's 15 seconds remain.
+    assert.equal(await Promise.race([newest, sleep(12_000, 'pending', { ref: false })]), undefined);
+  });
+
+  it('a call waits for a connection although the joined request has expired', LONG, async (t) => {
+    const app = await setUp(t, 'ab');
+    const endRefusals = await FAULTS['refused writes'](app);
+    app.pop();
+    await sleep(6000);
+    const newest = app.pop();
+    await pollUntil(() => app.client.stats().errors.NOREPLICAS > 0, { timeout: 30_000 });
+
+    // The limit for refusals passes while the client has no connection.
+    const reopen = await FAULTS['a closed port'](app);
+    await Promise.all([endRefusals(), sleep(7000)]);
+    await reopen();
+    assert.deepEqual([await newest, await app.left()], ['a', 'b']);
   });
 
   it('a call that has joined takes nothing from a database that was selected later', async (t) => {

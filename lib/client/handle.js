@@ -1,7 +1,7 @@
 'use strict';
 
 const { EventEmitter } = require('node:events');
-const { HELPER, OPTIONAL, USER_TIMEOUT } = require('../commands/delivery');
+const { DELAYED, HELPER, OPTIONAL, USER_TIMEOUT } = require('../commands/delivery');
 
 /** These methods of an EventEmitter change its listeners. */
 const LISTENER_METHODS = /** @type {const} */ ([
@@ -22,7 +22,7 @@ const LISTENER_METHODS = /** @type {const} */ ([
  * @property {import('../..').Retry} retry
  * @property {number} deadline the deadline of a command, in milliseconds
  * @property {number} commandFlags the flags for every command: `USER_TIMEOUT` if the application has set the
- *   deadline, `HELPER` for the helpers, and `OPTIONAL` for their clean-ups
+ *   deadline, `HELPER` for the helpers, `OPTIONAL` for their clean-ups, and `DELAYED` for a call that has waited
  * @property {boolean} isHelper true for the helper functions, whose transactions ignore a shared WATCH
  */
 
@@ -79,6 +79,22 @@ function deriveHandle(client, { isOptional, ...changes }) {
   return setState(Object.create(client), state);
 }
 
+/**
+ * Returns a handle whose commands expire as if they had been called earlier.
+ * @template T
+ * @param {T & object} client has the default deadline
+ * @param {number} waitedMs more than 0
+ * @returns {T}
+ */
+function delayedHandle(client, waitedMs) {
+  const state = stateOf(client);
+  return setState(Object.create(client), {
+    ...state,
+    deadline: state.deadline - Math.ceil(waitedMs),
+    commandFlags: state.commandFlags | DELAYED
+  });
+}
+
 for (const name of LISTENER_METHODS) {
   /** @type {Function} */
   const method = EventEmitter.prototype[name];
@@ -101,6 +117,7 @@ for (const name of LISTENER_METHODS) {
 // TypeScript 7 exports the type of a class only from an assignment of this form.
 exports.ClientHandle = ClientHandle;
 exports.coreOf = coreOf;
+exports.delayedHandle = delayedHandle;
 exports.deriveHandle = deriveHandle;
 exports.setState = setState;
 exports.stateOf = stateOf;

@@ -7,10 +7,9 @@
 // for a queue are late, further calls join them and send nothing. The callers go to the newest calls, and the older
 // calls resolve as for an empty queue.
 
-const { coreOf } = require('../client/handle');
+const { coreOf, delayedHandle } = require('../client/handle');
 const { clearInterval, performance, setImmediate, setInterval } = require('../clock');
 const { bytesOf } = require('../connection/encode');
-const { deadlinesOf } = require('../options/deadlines');
 
 /** @import { Client } from './types' */
 /** @typedef {{ members: string[], error?: any }} Taken what a request has removed, and its first error */
@@ -36,8 +35,6 @@ const TICK_MS = 100;
 const TICKS_UNTIL_LATE = 10;
 /** The queue limits of the client do not count the calls that send nothing. So further calls send their requests. */
 const MAX_JOINED_TOGETHER = 1000;
-/** A request that the server keeps refusing gets that refusal at its deadline. */
-const DEADLINE_CODES = new Set(['ERR_REDIS_DEADLINE', 'LOADING', 'MASTERDOWN', 'NOREPLICAS', 'READONLY']);
 
 /** The pending calls that have the same arguments. */
 class SameCalls {
@@ -50,8 +47,6 @@ class SameCalls {
   #isSameIteration = false;
   /** @type {string[][]} the results of the requests, which are handed out together once a call has joined */
   #results = [];
-  /** @type {number | undefined} the milliseconds after which a request has reached its deadline */
-  #expiredAfter;
   #onIdle;
 
   /** @param {() => void} onIdle called when no call is pending any more */
@@ -125,7 +120,6 @@ class SameCalls {
 
     if (this.#joinedTogether === 0) this.#resolve(call, members);
     else if (members.length > 0) this.#results.push(members);
-    else if (DEADLINE_CODES.has(error?.code)) this.#expiredAfter = performance.now() - call.startedAt;
 
     if (this.#requests === 0 && this.#joinedTogether > 0) this.#handOut();
     if (this.#calls.size === 0) this.#onIdle();
@@ -137,36 +131,20 @@ class SameCalls {
    */
   #handOut() {
     const results = this.#results.splice(0);
-    const expiredAfter = this.#expiredAfter;
     this.#keepNewest(results.length);
     this.#joinedTogether = 0;
-    this.#expiredAfter = undefined;
 
     for (const [i, call] of [...this.#calls].entries()) {
       if (i < results.length) this.#resolve(call, results[i]);
       // After SELECT, the request would take a caller from another database.
       else if (call.database !== databaseOf(call.client)) this.#resolve(call, []);
-      else this.#send(call, withRemainingTime(call, expiredAfter));
+      else this.#send(call, delayedHandle(call.client, performance.now() - call.startedAt));
     }
   }
 }
 
 /** @param {Client} client */
 const databaseOf = (client) => coreOf(client).router.database;
-
-/**
- * The deadline of a call counts from its start. The default deadlines depend on the state of the connection, so only
- * an earlier request that has expired shows which one applies.
- * @param {Call} call
- * @param {number | undefined} expiredAfter
- */
-function withRemainingTime({ client, startedAt }, expiredAfter) {
-  const { refused, connected } = deadlinesOf(coreOf(client).options);
-  const limit = refused === connected ? connected : (expiredAfter ?? 0);
-  // The client can also give up a refused request before the shortest deadline. The addon counts whole milliseconds.
-  if (limit < refused - 1) return client;
-  return client.withOptions({ deadline: Math.max(1, Math.floor(startedAt + limit - performance.now())) });
-}
 
 /** @type {(client: Client, take: Take) => Promise<string[]>} */
 const takeAlone = async (client, take) => (await take(client, () => undefined)).members;

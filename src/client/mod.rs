@@ -85,6 +85,16 @@ pub struct Entry {
     pub timeout: u32,
 }
 
+impl Entry {
+    fn deadline(self, now: Millis) -> Millis {
+        if self.flags.contains(Flags::DELAYED) {
+            now.saturating_add_signed(self.timeout.cast_signed().into())
+        } else {
+            now.saturating_add(self.timeout.into())
+        }
+    }
+}
+
 impl Client {
     /// Creates a client that sends its inputs to `session`.
     pub fn new(config: &Config, session: UnboundedSender<Input>) -> Self {
@@ -192,7 +202,7 @@ impl Client {
                 sequence: 0,
                 batch: Arc::clone(batch),
                 range: start..end,
-                deadline: now.saturating_add(u64::from(entry.timeout)),
+                deadline: entry.deadline(now),
                 submitted: now,
                 attempts: 0,
                 probe: None,

@@ -72,6 +72,7 @@ pub struct Deadlines {
     /// When the present series of refusals began, and the sequence of the last request that has waited behind one.
     refused_since: Millis,
     last_behind_refusal: u64,
+    last_refused_at: Millis,
     /// The total of the application's requests that have expired.
     expired: u64,
 }
@@ -87,6 +88,7 @@ impl Deadlines {
             counted_from: 0,
             refused_since: 0,
             last_behind_refusal: 0,
+            last_refused_at: 0,
             expired: 0,
         }
     }
@@ -117,10 +119,19 @@ impl Deadlines {
 
     /// Records a refusal. It begins a new series, unless the request has already waited behind one.
     pub fn note_refusal(&mut self, request: &Request, queue: &Queue, now: Millis) {
-        if request.sequence > self.last_behind_refusal {
+        let has_waited = request.sequence <= self.last_behind_refusal
+            || self.delayed_since(request).is_some_and(|since| since <= self.last_refused_at);
+        if !has_waited {
             self.refused_since = now;
         }
         self.last_behind_refusal = queue.sequence();
+        self.last_refused_at = now;
+    }
+
+    /// When the call began, if it has waited in JavaScript before it submitted the request.
+    fn delayed_since(&self, request: &Request) -> Option<Millis> {
+        let is_delayed = request.flags.contains(Flags::DELAYED);
+        is_delayed.then(|| request.deadline.saturating_sub(self.table.refused))
     }
 
     fn change(&mut self, is_connected: bool, outage: Outage, now: Millis) {
@@ -206,10 +217,10 @@ impl Deadlines {
             return request.deadline;
         }
 
+        let called = self.delayed_since(request).unwrap_or(request.submitted);
         // The request's own timeout is the limit for refusals, plus the time for which it may block.
         let end = |start: Millis, limit: Millis| {
-            let later =
-                start.saturating_sub(request.submitted) + limit.saturating_sub(self.table.refused);
+            let later = start.saturating_sub(called) + limit.saturating_sub(self.table.refused);
             request.deadline.saturating_add(later)
         };
 

@@ -63,6 +63,8 @@ bitflags::bitflags! {
         const CHANGES_USER = 1 << 26;
         /// The write is a clean-up that its caller repeats later, so it does not wait while the server refuses writes.
         const OPTIONAL = 1 << 27;
+        /// The call has waited in JavaScript. Its timeout is what remains of the default one, and can be negative.
+        const DELAYED = 1 << 28;
 
         /// The request may be sent although earlier ones wait (`order.rs`).
         const PASSES = 1 << 32;

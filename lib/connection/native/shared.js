@@ -30,7 +30,8 @@ exports.FLAGS = {
   INTERRUPTS_WATCH: 16777216,
   UNDECIDED: 33554432,
   CHANGES_USER: 67108864,
-  OPTIONAL: 134217728
+  OPTIONAL: 134217728,
+  DELAYED: 268435456
 };
 
 /** Kinds of tokens: `src/resp/tape/token.rs`. */

@@ -17,15 +17,23 @@ const HELPERS: QueueLimits = QueueLimits { deadlines: DeadlineTable::HELPERS, ..
 /// Returns when a command without a connection is rejected, if that happens within two hours. `outages` has the times
 /// from which attempts to connect fail in each way. Attempts are made, and deadlines are checked, every 100 ms.
 fn rejected_at(limits: QueueLimits, outages: &[(u64, Outage)]) -> Option<u64> {
+    delayed_rejected_at(limits, outages, 0)
+}
+
+/// Like [`rejected_at`], for a call that waits for `delay` before it submits its request.
+fn delayed_rejected_at(limits: QueueLimits, outages: &[(u64, Outage)], delay: u64) -> Option<u64> {
     let config = Config { queue: limits, ..Config::for_tests(Endpoint::Unix("none".into())) };
     let mut dispatcher = Dispatcher::new(Settings::new(&config), 0, None);
     let mut tape = Tape::default();
     let batch = Batch::new(b"*1\r\n$4\r\nping\r\n".to_vec());
-    let request =
-        Request { flags: Flags::empty(), deadline: DEADLINE, ..Request::internal(batch, 0) };
-    dispatcher.submit([request], &mut tape);
+    let flags = if delay > 0 { Flags::DELAYED } else { Flags::empty() };
+    let mut request =
+        Some(Request { flags, deadline: DEADLINE, ..Request::internal(batch, delay) });
 
     (0..=7_200_000).step_by(100).find(|&now| {
+        if now == delay {
+            dispatcher.submit(request.take(), &mut tape);
+        }
         if let Some(&(_, outage)) = outages.iter().rfind(|(from, _)| *from <= now) {
             dispatcher.apply(Directive::Outage(outage), now);
         }
@@ -75,6 +83,13 @@ fn the_kind_of_an_outage_decides_how_long_only_the_helpers_wait() {
     for (outages, expected) in cases {
         assert_eq!(rejected_at(HELPERS, outages), expected, "{outages:?}");
         assert_eq!(rejected_at(CLIENT, outages), Some(60_000), "{outages:?}");
+        for delay in [5_000, 55_000] {
+            assert_eq!(
+                delayed_rejected_at(HELPERS, outages, delay),
+                expected,
+                "{delay} {outages:?}"
+            );
+        }
     }
 }
 
