@@ -197,6 +197,27 @@ describe('in an outage', { concurrency: true }, () => {
     assert.deepEqual([await newest, await app.left()], ['a', 'b']);
   });
 
+  it('the steps of the joined scan do not count towards the deadline of a call', LONG, async (t) => {
+    const { proxy, client, retrieveByPatternSortedSet } = await setUp(t, '', { commandDeadline: 5000 });
+    await client.zadd('q', Array.from({ length: 6000 }, (_, i) => [i, `1:caller-${i}`]).flat());
+    await proxy.setMode('swallow');
+    const older = retrieveByPatternSortedSet('q', '*z');
+    await untilLate();
+    const newest = retrieveByPatternSortedSet('q', '*z');
+    await proxy.setMode('delay', 500);
+    assert.deepEqual([await older, await newest, client.stats().errors], [[], [], {}]);
+  });
+
+  it('a call that has joined ends with the other commands at maxRetriesPerRequest', async (t) => {
+    const app = await setUp(t, 'a', { maxRetriesPerRequest: 1, retryStrategy: () => 4000 });
+    await FAULTS['a closed port'](app);
+    app.pop();
+    await untilLate();
+    const newest = app.pop();
+    await assert.rejects(app.client.get('k'), { code: 'ERR_REDIS_MAX_RETRIES' });
+    assert.equal(await Promise.race([newest, sleep(2000, 'pending', { ref: false })]), undefined);
+  });
+
   it('a call that has joined takes nothing from a database that was selected later', async (t) => {
     const { pop, proxy, client, addToSortedSet } = await setUp(t, '');
     await proxy.setMode('swallow');

@@ -42,6 +42,8 @@ class SameCalls {
   #calls = new Set();
   #requests = 0;
   #ticksWithoutReply = 0;
+  /** When a request of several steps last got a reply. Each step has a deadline of its own. */
+  #lastStepAt = 0;
   /** The number of the newest calls that have joined in one iteration of the event loop, or 0 if none has joined. */
   #joinedTogether = 0;
   #isSameIteration = false;
@@ -109,6 +111,7 @@ class SameCalls {
   async #send(call, client) {
     const onReply = () => {
       this.#ticksWithoutReply = 0;
+      this.#lastStepAt = performance.now();
     };
     this.#requests++;
     const { members, error } = await call.take(client, onReply).catch((thrown) => {
@@ -116,29 +119,33 @@ class SameCalls {
       return { members: [], error: thrown };
     });
     this.#requests--;
-    if (error === undefined) onReply();
+    if (error === undefined) this.#ticksWithoutReply = 0;
 
     if (this.#joinedTogether === 0) this.#resolve(call, members);
     else if (members.length > 0) this.#results.push(members);
 
-    if (this.#requests === 0 && this.#joinedTogether > 0) this.#handOut();
+    // At `maxRetriesPerRequest`, the client gives up every waiting command, however long it has waited.
+    const maySend = error?.code !== 'ERR_REDIS_MAX_RETRIES';
+    if (this.#requests === 0 && this.#joinedTogether > 0) this.#handOut(maySend);
     if (this.#calls.size === 0) this.#onIdle();
   }
 
   /**
    * Gives the results to the newest calls. If a call that has joined last gets none, it sends its own request, because
    * the earlier requests may have failed, or have run before a caller was added.
+   * @param {boolean} maySend
    */
-  #handOut() {
+  #handOut(maySend) {
     const results = this.#results.splice(0);
     this.#keepNewest(results.length);
     this.#joinedTogether = 0;
 
     for (const [i, call] of [...this.#calls].entries()) {
+      const waitedMs = performance.now() - Math.max(call.startedAt, this.#lastStepAt);
       if (i < results.length) this.#resolve(call, results[i]);
       // After SELECT, the request would take a caller from another database.
-      else if (call.database !== databaseOf(call.client)) this.#resolve(call, []);
-      else this.#send(call, delayedHandle(call.client, performance.now() - call.startedAt));
+      else if (call.database !== databaseOf(call.client) || !maySend) this.#resolve(call, []);
+      else this.#send(call, delayedHandle(call.client, waitedMs));
     }
   }
 }
