@@ -218,6 +218,45 @@ describe('in an outage', { concurrency: true }, () => {
     assert.equal(await Promise.race([newest, sleep(2000, 'pending', { ref: false })]), undefined);
   });
 
+  it('a call that begins when maxRetriesPerRequest is reached sends its request', async (t) => {
+    const { pop, proxy, client } = await setUp(t, '', { maxRetriesPerRequest: 0, retryStrategy: () => 2000 });
+    await proxy.setMode('swallow');
+    const afterFailure = client.get('k').catch(() => Promise.all([client.zadd('q', 1, '1:a'), pop()]));
+    pop();
+    await untilLate();
+    await proxy.setMode('refuse');
+    await proxy.setMode('pass');
+    assert.deepEqual(await afterFailure, [1, 'a']);
+  });
+
+  it('a refused removal gives the joined call of a pattern no second deadline', async (t) => {
+    const app = await setUp(t, 'a', { commandDeadline: 8000 });
+    await FAULTS['refused writes'](app);
+    app.retrieveByPatternSortedSet('q', '*a');
+    await pollUntil(async () => /NOREPLICAS/.test(await app.server.cli('INFO', 'errorstats')));
+    await untilLate();
+    const newest = app.retrieveByPatternSortedSet('q', '*a');
+    // A second deadline would end after more than 14 seconds.
+    assert.deepEqual(await Promise.race([newest, sleep(12_000, 'pending', { ref: false })]), []);
+  });
+
+  it('calls keep joining while scans succeed and removals are refused', async (t) => {
+    const app = await setUp(t, 'a', { commandDeadline: 8000 });
+    const ask = () => app.retrieveByPatternSortedSet('q', '*a');
+    const end = await FAULTS['refused writes'](app);
+    ask();
+    await Promise.all([untilLate(), sleep(5000)]);
+    const older = ask();
+    await pollUntil(async () => /zscan:calls=2,/.test(await app.server.cli('INFO', 'commandstats')), {
+      timeout: 30_000
+    });
+    await app.client.ping();
+
+    const newest = ask();
+    await end();
+    assert.deepEqual([await older, await newest], [[], ['a']]);
+  });
+
   it('a call that has joined takes nothing from a database that was selected later', async (t) => {
     const { pop, proxy, client, addToSortedSet } = await setUp(t, '');
     await proxy.setMode('swallow');

@@ -110,7 +110,8 @@ class SameCalls {
    */
   async #send(call, client) {
     const onReply = () => {
-      this.#ticksWithoutReply = 0;
+      // A step may only have read, so only a whole request shows that an outage is over.
+      if (this.#ticksWithoutReply < TICKS_UNTIL_LATE) this.#ticksWithoutReply = 0;
       this.#lastStepAt = performance.now();
     };
     this.#requests++;
@@ -124,8 +125,9 @@ class SameCalls {
     if (this.#joinedTogether === 0) this.#resolve(call, members);
     else if (members.length > 0) this.#results.push(members);
 
-    // At `maxRetriesPerRequest`, the client gives up every waiting command, however long it has waited.
-    const maySend = error?.code !== 'ERR_REDIS_MAX_RETRIES';
+    // At `maxRetriesPerRequest`, the client gives up every waiting command. A call that has only just joined
+    // may have begun after that.
+    const maySend = error?.code !== 'ERR_REDIS_MAX_RETRIES' || this.#isSameIteration;
     if (this.#requests === 0 && this.#joinedTogether > 0) this.#handOut(maySend);
     if (this.#calls.size === 0) this.#onIdle();
   }

@@ -15,7 +15,7 @@ const { pipelined } = require('./pipelined');
  * @param {Client} client
  * @param {string} sortedSet
  * @param {string} pattern
- * @param {() => void} onReply called after each page of the scan, and after each pipeline
+ * @param {() => void} onReply called after each page of the scan, and after each pipeline that succeeds
  * @returns {Promise<{ members: string[], error?: unknown }>} all removed members, and the first error
  */
 async function takeMatching(client, sortedSet, pattern, onReply) {
@@ -32,7 +32,7 @@ async function takeMatching(client, sortedSet, pattern, onReply) {
         const outcomes = await Promise.all(
           results.map((it, i) => outcomeOf(client, sortedSet, slice[i], it))
         );
-        onReply();
+        if (!outcomes.some((outcome) => outcome.error)) onReply();
         members.push(...slice.filter((_, i) => outcomes[i].isTaken));
         error ??= outcomes.find((outcome) => outcome.error)?.error;
 
