@@ -34,6 +34,7 @@ async function setUp(t, callers, options, logger) {
   const proxy = await startProxy({ target: server });
   const helpers = createHelpers({ host: proxy.host, port: proxy.port, ...options }, logger);
   t.after(() => Promise.all([helpers.client.disconnect(), proxy.stop()]));
+  await helpers.client.ping();
   for (const [priority, caller] of [...callers].entries())
     await helpers.addToSortedSet('q', caller, priority);
 
