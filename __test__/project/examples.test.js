@@ -119,7 +119,7 @@ describe('the example', { concurrency: 4 }, () => {
     assert.deepEqual(lines.slice(-3), ['hello null', 'in-progress 200', 'alice']);
   });
 
-  const [helpers, variables, standalone, withSentinels] = readmeExamples;
+  const [helpers, variables, standalone] = readmeExamples;
   const [, sentinelVariables, standaloneVariables] = variables.split(/^#.*\n/m);
   const promised = /console\.log.+ \/\/ (.+\n)/.exec(helpers)[1];
 
@@ -135,19 +135,15 @@ describe('the example', { concurrency: 4 }, () => {
       assert.equal(await outputOfCode(code, variablesIn(local(standaloneVariables))), promised);
   });
 
-  const onSentinels = [withSentinels, variables];
+  const onSentinels = [helpers, variables];
   itRuns('for Sentinels in the README', onSentinels, async (t) => {
     onSentinels.forEach(markAsRun);
-    const start = async (options) => {
-      const deployment = await startSentinelDeployment({ replicas: 0, sentinels: 1, quorum: 1, ...options });
-      t.after(() => deployment.stop());
-      return (block) =>
-        block.replace(/10\.0\.0\.\d+/g, HOST).replaceAll('26379', deployment.sentinels[0].port);
-    };
-    const [open, guarded] = await Promise.all([start(), start({ password: 'change-me' })]);
-
-    assert.equal(await outputOfCode(standalone.replace(/^const redis.*/m, open(withSentinels))), '1\n');
-    assert.equal(await outputOfCode(helpers, variablesIn(guarded(sentinelVariables))), promised);
+    const options = { replicas: 0, sentinels: 1, quorum: 1, password: 'change-me' };
+    const deployment = await startSentinelDeployment(options);
+    t.after(() => deployment.stop());
+    const { port } = deployment.sentinels[0];
+    const local = sentinelVariables.replace(/10\.0\.0\.\d+/g, HOST).replaceAll('26379', port);
+    assert.equal(await outputOfCode(helpers, variablesIn(local)), promised);
   });
 
   example('client.js', async () => {
@@ -299,7 +295,8 @@ describe('the example', { concurrency: 4 }, () => {
   });
 });
 
-it('every example is run by a test, and is linked from the README', () => {
-  for (const name of ALL) assert.ok(readme.includes(`(examples/${name})`), name);
+it('every example is run by a test, and is linked from the guide', () => {
+  const guide = fs.readFileSync(path.join(ROOT, 'docs/guide.md'), 'utf8');
+  for (const name of ALL) assert.ok(guide.includes(`(../examples/${name})`), name);
   assert.deepEqual(listed, new Set([...ALL, ...readmeExamples]));
 });

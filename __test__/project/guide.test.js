@@ -1,0 +1,184 @@
+// test: client
+'use strict';
+
+// Runs the examples of docs/guide.md, and checks what the page says about lost replies and failovers.
+
+const assert = require('node:assert/strict');
+const { EventEmitter, once } = require('node:events');
+const { describe, it } = require('node:test');
+const { format } = require('node:util');
+const { textOf } = require('../consumers/docs');
+const { QUICK_SENTINELS, clientFor, proxiesFor, redisFor, sentinelsFor } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
+const { runList } = require('../support/run-list');
+
+const EXAMPLES = Array.from(textOf('docs/guide.md').matchAll(/^```js\n(.+?)^```/gms), ([, code]) => code);
+const MAYBE_EXECUTED = { code: 'ERR_REDIS_MAYBE_EXECUTED' };
+const AsyncFunction = (async () => undefined).constructor;
+
+const { itRuns, listed, markAsRun } = runList();
+
+/** @param {string} part @returns {string} the only example that contains it */
+function exampleWith(part) {
+  const found = EXAMPLES.filter((code) => code.includes(part));
+  assert.equal(found.length, 1, part);
+  return found[0];
+}
+
+/** @param {string} code @returns {string[]} the output that its comments show */
+const promisedBy = (code) => Array.from(code.matchAll(/console\.log.+ \/\/ (.+)/g), ([, line]) => line);
+
+/**
+ * Starts an example.
+ * @param {string} code
+ * @param {object} variables those that it uses
+ * @param {string} [result] an expression to which `ended` resolves
+ * @returns {{lines: string[], ended: Promise<any>}} `lines` grows as the example prints
+ */
+function start(code, variables, result = '') {
+  markAsRun(code);
+  const lines = [];
+  const print = (...values) => lines.push(format(...values));
+  const all = { ...variables, console: { log: print, warn: print, error: print } };
+  const run = new AsyncFunction(...Object.keys(all), `${code}\nreturn ${result};`);
+  return { lines, ended: run(...Object.values(all)) };
+}
+
+/** Starts a Redis, and connects to it through a proxy. */
+async function standalone(t) {
+  const server = await redisFor(t);
+  const [proxy] = (await proxiesFor(t, [server])).proxies;
+  const { client: redis } = clientFor(t, { host: proxy.host, port: proxy.port });
+  await redis.ping();
+
+  /** The next request runs on the server, but the connection is reset before its reply. */
+  const loseNextReply = () => {
+    proxy.plannedReset = { arrives: true };
+  };
+  return { server, redis, loseNextReply };
+}
+
+describe('the example', { concurrency: 4 }, () => {
+  const connect = exampleWith('new Redis');
+  itRuns('that connects prints what the page shows', [connect], async (t) => {
+    markAsRun(connect);
+    const { sentinels } = await sentinelsFor(t, { replicas: 0, sentinels: 1, quorum: 1, password: 'secret' });
+    const [{ host, port }] = sentinels;
+    const local = connect.replace(/10\.0\.0\.\d+/g, host).replace('26379', port);
+    const variables = { require: () => require('../..'), process: { env: { REDIS_PASSWORD: 'secret' } } };
+    const { lines, ended } = start(local, variables, 'redis.quit()');
+    await ended;
+    assert.deepEqual(lines, promisedBy(connect));
+  });
+
+  for (const part of ['withOptions', 'pipeline()', "hset('job", 'watch(', 'raiseTo', 'scanStream', 'xread']) {
+    const code = exampleWith(part);
+    itRuns(`with ${part} prints what the page shows`, [code], async (t) => {
+      const { redis } = await standalone(t);
+      const { lines, ended } = start(code, { redis });
+      await ended;
+      assert.notDeepEqual(lines, []);
+      assert.deepEqual(lines, promisedBy(code));
+    });
+  }
+});
+
+describe('after a lost reply', { concurrency: 4 }, () => {
+  it('each command of a pipeline has its own outcome', async (t) => {
+    const { redis, loseNextReply } = await standalone(t);
+    loseNextReply();
+    const [set, [error]] = await start(exampleWith('pipeline()'), { redis }, 'results').ended;
+    assert.deepEqual([set, error.code], [[null, 'OK'], MAYBE_EXECUTED.code]);
+  });
+
+  it('a transaction is retried only if its commands are safe to repeat', async (t) => {
+    const { redis, loseNextReply } = await standalone(t);
+    loseNextReply();
+    const results = await start(exampleWith("hset('job"), { redis }, 'results').ended;
+    assert.deepEqual(results.flat(), [null, 0, null, 0]);
+
+    loseNextReply();
+    await assert.rejects(redis.multi().incr('visits').exec(), MAYBE_EXECUTED);
+  });
+
+  it("`retry: 'always'` repeats a command, a pipeline and a transaction", async (t) => {
+    const { redis, loseNextReply } = await standalone(t);
+    loseNextReply();
+    const { lines, ended } = start(exampleWith('withOptions'), { redis });
+    await ended;
+    assert.deepEqual(lines, ['2']);
+
+    for (const batch of ['pipeline', 'multi']) {
+      loseNextReply();
+      const results = await redis.withOptions({ retry: 'always' })[batch]().incr(batch).exec();
+      assert.deepEqual(results, [[null, 2]]);
+    }
+  });
+
+  it('a script is retried only if it is declared as read-only', async (t) => {
+    const { redis, loseNextReply } = await standalone(t);
+    await start(exampleWith('raiseTo'), { redis }).ended;
+    loseNextReply();
+    await assert.rejects(redis.raiseTo('peak', 8), MAYBE_EXECUTED);
+
+    redis.defineCommand('read', {
+      numberOfKeys: 1,
+      lua: "return redis.call('GET', KEYS[1])",
+      readOnly: true
+    });
+    assert.equal(await redis.read('peak'), '8');
+    loseNextReply();
+    assert.equal(await redis.read('peak'), '8');
+  });
+});
+
+const EVENTS = exampleWith("on('failover'");
+const SUBSCRIPTION = exampleWith('subscribe(');
+const WORKER = exampleWith('SIGTERM');
+
+itRuns('the examples continue after a crash of the master', [EVENTS, SUBSCRIPTION, WORKER], async (t) => {
+  const deployment = await sentinelsFor(t, { ...QUICK_SENTINELS, replicas: 1, sentinels: 1, quorum: 1 });
+  const { client: redis } = clientFor(t, deployment);
+  const { client: reader } = clientFor(t, deployment);
+  const signals = new EventEmitter();
+  t.after(() => signals.emit('SIGTERM'));
+
+  const events = start(EVENTS, { redis });
+  await start(exampleWith('raiseTo'), { redis }).ended;
+  const subscription = start(SUBSCRIPTION, { redis }, 'subscriber');
+  const subscriber = (await subscription.ended).on('error', () => undefined);
+  t.after(() => subscriber.disconnect());
+  const warnings = [];
+  subscriber.on('warning', ({ code }) => warnings.push(code));
+  await pollUntil(() => subscription.lines.length > 0);
+  assert.deepEqual(subscription.lines, promisedBy(SUBSCRIPTION));
+
+  const worker = start(WORKER, { redis, process: signals });
+  const [replica] = deployment.replicas;
+  await redis.rpush('jobs', 'before');
+  await pollUntil(async () => (await replica.cli('GET', 'last')) === 'before');
+  const entries = reader.xread('BLOCK', 100_000, 'STREAMS', 'calls', '0');
+  await pollUntil(async () => /cmd=xread/.test(await deployment.master.cli('CLIENT', 'LIST')));
+
+  // `once` would reject at the first failed attempt to reconnect.
+  await Promise.all([new Promise((resolve) => redis.once('failover', resolve)), deployment.master.kill()]);
+  assert.equal(events.lines[0], 'connected');
+  assert.match(events.lines.join('\n'), new RegExp(`:${replica.port}: \\d+ writes may be lost`));
+
+  assert.equal(await redis.raiseTo('peak', 5), 7);
+  const id = await redis.xadd('calls', '*', 'state', 'answered');
+  assert.deepEqual(await entries, [['calls', [[id, ['state', 'answered']]]]]);
+  await pollUntil(async () => (await redis.publish('news', 'again')) === 1);
+  await pollUntil(() => subscription.lines.includes('news again'));
+  await pollUntil(() => warnings.includes('REDIS_MESSAGES_MISSED'));
+  await redis.rpush('jobs', 'after');
+  await pollUntil(async () => (await replica.cli('GET', 'last')) === 'after');
+
+  signals.emit('SIGTERM');
+  await Promise.all([once(redis, 'end'), worker.ended]);
+  assert.deepEqual((await replica.cli('SMEMBERS', 'done')).sort(), ['after', 'before']);
+});
+
+it('every example of the guide is run by a test', () => {
+  assert.deepEqual(listed, new Set(EXAMPLES));
+});
