@@ -40,11 +40,15 @@ it('new results keep the columns that the README explains, and mention duplicate
 });
 
 it("the README's sentence about phone calls gives the master's cost, whether it is higher or lower", () => {
-  const sentenceFor = (masterCpu) => {
+  const costWith = (masterCpu) => {
     const costs = { [OWN]: { mainCpu: 1000, masterCpu }, [ORIGINAL]: { mainCpu: 1500, masterCpu: 800 } };
-    return summary(TYPICAL, (id, what) => costs[id][what]);
+    return (id, what) => costs[id][what];
   };
+  const sentenceFor = (...setups) => summary(TYPICAL, costWith(setups[0]), setups.map(costWith));
   assert.match(sentenceFor(936), /20 % of a core .+ 30 %\. .+ master 17 % more CPU time than with/);
   assert.match(sentenceFor(720), /master 10 % less CPU time than with/);
   assert.match(sentenceFor(801), /master as much CPU time as with/);
+  assert.match(sentenceFor(864, 936, 900), /master 8 % to 17 % more CPU time than with/);
+  assert.match(sentenceFor(720, 760), /master 5 % to 10 % less CPU time than with/);
+  assert.match(sentenceFor(936, 720), /master between 10 % less and 17 % more CPU time than with/);
 });

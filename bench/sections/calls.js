@@ -92,16 +92,31 @@ function rowsOf({ setup, perSecond, kilobytes, when }, cost) {
   });
 }
 
-/** @param {Case} load @param {Cost} cost @returns {string} for the README */
-function summary({ perSecond }, cost) {
+/** @param {Cost[]} costs one for each setup @returns {string} the range of the master's CPU time, as a comparison */
+function masterRange(costs) {
+  const extras = costs.map((cost) =>
+    Math.round(100 * (cost(OWN, 'masterCpu') / cost(ORIGINAL, 'masterCpu') - 1))
+  );
+  const [least, most] = [Math.min(...extras), Math.max(...extras)];
+  if (least === 0 && most === 0) return 'as much CPU time as';
+  if (least < 0 && most > 0) return `between ${-least} % less and ${most} % more CPU time than`;
+
+  const sizes = new Set(most > 0 ? [least, most] : [Math.abs(most), -least]);
+  return `${[...sizes].join(' % to ')} % ${most > 0 ? 'more' : 'less'} CPU time than`;
+}
+
+/**
+ * @param {Case} load
+ * @param {Cost} cost with Sentinels
+ * @param {Cost[]} costs with each setup
+ * @returns {string} for the README
+ */
+function summary({ perSecond }, cost, costs) {
   const [own, original] = [OWN, ORIGINAL].map((id) => ((cost(id, 'mainCpu') * perSecond) / 1e4).toFixed(0));
-  const extra = Math.round(100 * (cost(OWN, 'masterCpu') / cost(ORIGINAL, 'masterCpu') - 1));
-  const onMaster =
-    extra === 0 ? 'as much CPU time as' : `${Math.abs(extra)} % ${extra > 0 ? 'more' : 'less'} CPU time than`;
   return (
     `At ${perSecond} simulated phone calls per second, each with nine requests through Sentinels, this package takes ` +
     `${own} % of a core from the app's main thread, and realtimedb-helpers takes ${original} %. ` +
-    `Each phone call costs the Redis master ${onMaster} with realtimedb-helpers.`
+    `Depending on the setup, a phone call costs the Redis master ${masterRange(costs)} with realtimedb-helpers.`
   );
 }
 
@@ -111,10 +126,12 @@ async function calls(run) {
   for (const group of GROUPS) {
     const wanted = group.filter((load) => run.wants(nameOf(load), load.when));
     if (wanted.length === 0) continue;
-    for (const [load, cost] of await measure(run, wanted)) {
+    const measured = [...(await measure(run, wanted))];
+    const costs = measured.map(([, cost]) => cost);
+    for (const [load, cost] of measured) {
       run.ratios[`${nameOf(load)} process CPU saved`] =
         cost(ORIGINAL, 'processCpu') / cost(OWN, 'processCpu');
-      if (load.setup === SETUPS.sentinel) run.readme.push(summary(load, cost));
+      if (load.setup === SETUPS.sentinel) run.readme.push(summary(load, cost, costs));
       rows.push(...rowsOf(load, cost));
     }
   }
