@@ -575,6 +575,11 @@ reaches_master() {
 
 # Has this server's Sentinel replace a lost master, if this node has replicated from it until then. This cannot be left to
 # an election: a Sentinel that starts late regards this node as outdated, and promotes one that has just started.
+#
+# No replica is promoted while a stopped node, whether the master or another replica, has saved later writes in its
+# snapshot. Unless --without-master is given, none is promoted either if the stopped master has an append-only file,
+# because that file has no offset to compare. A master that has lost its installation has no writes to keep, so the other
+# servers start in any case.
 take_over() { # HOST PORT SNAPSHOTS
   cd $FOLDER
   load_settings

@@ -1,5 +1,13 @@
 'use strict';
 
+// `Core` connects these types, among which a client's state in JavaScript is divided:
+//
+// - `Lifecycle`: the status of a client, and the progress of closing it
+// - `Router`: the client's connections, and the choice of a connection for each command
+// - `Watches` or `PlainWatch`: the keys that callers have watched
+// - `Subscriber`: the subscriptions
+// - `Tracking`: the state of `CLIENT TRACKING`
+
 const { needsLegacyShapes } = require('../connection/replies/legacy-shapes');
 const { toText } = require('../connection/replies/to-text');
 const { reportUnhandled, reportedRejection } = require('../connection/unhandled');

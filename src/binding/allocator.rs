@@ -3,6 +3,9 @@
 //! musl returns a large block to the kernel as soon as it is freed, so each large request or reply
 //! would cause a page fault for every 4 kB. Only Rust's allocations come here; those of Node.js and
 //! of other addons are not affected.
+//!
+//! The allocator keeps up to 64 MB of freed blocks of 16 kB to 1 MB for reuse. Every two seconds, a task frees those
+//! that were not needed.
 
 #![allow(unsafe_code, reason = "an allocator deals in raw memory")]
 

@@ -3,6 +3,9 @@
 //! If a name server drops or fails the query for AAAA, musl fails the whole lookup, and glibc returns the IPv4 addresses
 //! only after its timeouts. So if a lookup of both families fails or is slow, one of IPv4 alone is started. If that
 //! succeeds first, later lookups of the name start with IPv4.
+//!
+//! This applies with `family: 0`. Once a slow lookup has found an IPv6 address, the client waits for both families,
+//! because IPv4 may lead to another server.
 
 use crate::address::Address;
 use crate::error::Error;

@@ -16,6 +16,21 @@
 //! | Is it sent again on the next connection? | [`decision`], which [`reconnect`] applies |
 //! | When is its reply delivered? | [`withhold`] |
 //! | What does its caller get if it fails? | [`mod@failure`] |
+//!
+//! The dispatcher connects these types, among which its state is divided:
+//!
+//! | owner | state |
+//! |---|---|
+//! | `Queue` | the requests. When the queue fails a request, a `Failure` gives the reason |
+//! | `Link` | the current connection, and all state that ends with it, including `RefusedRequests` and `GroupCommit` |
+//! | `NodeStatus` | the gate, and whether a failover is in progress |
+//! | `FirstReplicas` | whether writes are waiting for a new master to get its first replicas |
+//! | `HeldRequests` | which requests may pass the held ones |
+//! | `Deadlines` | when requests expire |
+//! | `WatchedKeys` | whether a `WATCH` is still in effect on the server |
+//! | `Restore` | the selected database and the scripts, which each new connection needs |
+//! | `OffsetTracker` | the replication offsets of the client's writes |
+//! | `ReplayLog` | the writes that a provisional master has acknowledged |
 
 mod deadline;
 mod decision;

@@ -1,4 +1,7 @@
 //! The state that all clients with the same Sentinel settings share: two connections to each Sentinel, and one view.
+//!
+//! A client does not share them if its `natMap` is a function, if its Sentinel password comes from a function or a
+//! file, or if JavaScript checks the names in the Sentinels' certificates, as it does with `checkServerIdentity`.
 
 use super::peer::{Peer, PeerReport};
 use super::{SentinelId, View};

@@ -2,6 +2,10 @@
 //!
 //! Whether the node replies, and its role, is the same for all of them. One client leads and sends heartbeats. It wakes
 //! the others if the reply is late or different, or if its connection is lost. Then each checks the node itself.
+//!
+//! Clients share their heartbeats if they use the same node in the same way, for example as their master or for
+//! subscriptions. Those that do not lead normally send heartbeats of their own at least 20 s apart, because proxies
+//! close idle connections. An idle session sleeps between heartbeats.
 
 use crate::connection::Connection;
 use std::cell::RefCell;

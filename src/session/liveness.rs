@@ -2,6 +2,24 @@
 //!
 //! Silence alone proves nothing: a server may keep one client waiting for minutes while it serves others, and the
 //! network may be slow. So the client asks the server about the connection.
+//!
+//! A connection is *silent* while the client waits for a reply and receives nothing. When the silence has lasted for
+//! `suspectAfter`, the client asks the Sentinels for the master. It also opens a second connection to the server, and
+//! asks there about the first. The client closes a silent connection only on this evidence:
+//!
+//! | evidence | source |
+//! |---|---|
+//! | the connection is reset, or ten TCP keepalive probes get no answer | the kernel |
+//! | six consecutive transmissions get no TCP acknowledgement. (The client does not use `TCP_USER_TIMEOUT`, which would also end connections to a busy server.) | `src/connection/tcp_acks.rs` (Linux) |
+//! | the Sentinels report another master, and the client reaches it | `src/sentinel/view.rs` |
+//! | `CLIENT LIST` shows that the server has no work for the connection, and TCP has had time to retransmit | `src/connection/client_list.rs` |
+//! | without Sentinels, `socketTimeout` has passed, and the second connection has reached a master with another run id | this file |
+//!
+//! If the ACL denies `CLIENT`, the client cannot use `CLIENT LIST`. On Linux, it then accepts a TCP retransmission on
+//! the silent connection as evidence instead.
+//!
+//! **Writes are held during the silence.** If the second connection shows that the server is merely busy with this
+//! client's commands, the client goes back to sending idempotent writes.
 
 use crate::client::{Client, Generation};
 use crate::config::Config;

@@ -3,6 +3,14 @@
 //!
 //! A stranger at an address looks like a move. So the old deployment must be unable to get a master, and no address may
 //! still lead to it.
+//!
+//! While such a move is possible, the group opens one new connection to each configured address every few seconds, so
+//! it sees only one of the Sentinels to which a name leads. If more than half of the addresses lead to another
+//! deployment, and none leads to the old one, the group discards its view and starts again.
+//!
+//! If the ACL denies `SENTINEL MASTER`, the ten seconds before the first check count from the client's first failed
+//! attempt to reconnect. If it denies `SENTINEL SENTINELS`, the client cannot tell a new deployment from a pod that has
+//! restarted empty, and keeps waiting for the old one.
 
 use super::{Sentinel, View};
 use crate::address::Address;

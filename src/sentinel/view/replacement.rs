@@ -3,6 +3,21 @@
 //! So it starts as a deployment of its own, and normally joins the trusted one at once (`deployment.rs`), because it
 //! reports one of its nodes or is listed there. Otherwise it is a *replacement*, and is ignored until its deployment
 //! takes over. [`View::may_take_over`] is that rule. Only one deployment is trusted at a time.
+//!
+//! The client does not ignore a new Sentinel whose ACL denies `SENTINEL MASTER`. `may_take_over` has these cases:
+//!
+//! | the other deployment | takes over when |
+//! |---|---|
+//! | answers at more than half of the addresses | no trusted Sentinel answers, or the trusted Sentinels have lost their master, or the client cannot reach its master and the other epoch is not lower |
+//! | answers at half of the addresses or fewer | its epoch is not lower, and either the trusted Sentinels have lost their master, or the client reaches neither them nor the master. So they can first replace a failed master |
+//! | has a working master, and the client has switched before | it answers at more than half of the addresses, and the trusted one has not done so since the switch |
+//! | has a working master, and is the one that the client left | its epoch is higher, which the client takes as a sign that it has replaced its master |
+//!
+//! A new Sentinel that denies `SENTINEL MASTER` has no epoch, so it moves the client only in a majority of the old and
+//! new Sentinels together. Only the configured addresses at which a Sentinel has ever answered count. Sentinels have
+//! *lost* their master when they have regarded it as down (`+sdown`) for ten seconds without replacing it. A deployment
+//! without a working master takes over only if no trusted Sentinel answers, and never if it is the one that the client
+//! has left. The comments in this file give the exceptions for a single Sentinel and for a network partition.
 
 use super::{Sentinel, View};
 use crate::sentinel::{Answer, MasterState, PeerReport, SentinelId};

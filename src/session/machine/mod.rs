@@ -1,7 +1,14 @@
-//! The state machine of a session. It has no clock and does no I/O. ARCHITECTURE.md has its tables.
+//! The state machine of a session. It has no clock and does no I/O. ARCHITECTURE.md lists its phases.
 //!
 //! [`Phase`] is the state of the connection. A [`Failover`] exists while the Sentinels replace the master, and
 //! [`early`] follows a promotion before it is announced.
+//!
+//! **Without Sentinels,** the client opens new connections to the same address at growing intervals if the node becomes
+//! a replica or replies `READONLY`. It does so for about a minute, and also for as long as writes are refused. If the
+//! address still leads to a replica, the client keeps the old connection, which serves reads.
+//!
+//! To notice that its node has become a replica, a client without heartbeats or subscriptions sends `ROLE` together
+//! with the first command after a pause.
 
 mod calls;
 mod connection;

@@ -1,4 +1,31 @@
 //! What the client remembers of the last confirmed master, and which replies of Sentinels it believes because of that.
+//!
+//! The trusted Sentinels can disagree about the master, because one may have missed a failover or restarted with an old
+//! file.
+//!
+//! **The epoch decides what happens when a trusted Sentinel reports another master.** The client compares the epoch in
+//! the reply with that of its last confirmed master:
+//!
+//! | epoch in the reply | what the client requires | when it holds writes |
+//! |---|---|---|
+//! | higher | nothing more, because there has been a failover | at once |
+//! | hidden by the ACL | that the Sentinels agree | as soon as they agree |
+//! | the same | that the Sentinels agree | only when the reported node has proved to be a master |
+//! | lower | that the Sentinels agree, and that all reachable ones report a lower epoch, as they do after they were set up again | only when the reported node has proved to be a master |
+//!
+//! **How many Sentinels must agree depends on the state of the current master:**
+//!
+//! - Normally, a majority of all known Sentinels must report the same node, because a minority may be outdated.
+//!   Unreachable Sentinels count against that majority. To leave a connected master for the same or a lower epoch, the
+//!   client also requires that all reachable Sentinels report that node.
+//! - If the master is silent, and does not reply on a second connection either, the agreement of the reachable
+//!   Sentinels is enough.
+//! - If the master has become a replica, or an attempt to reconnect to it has failed, one Sentinel is enough. A lower
+//!   epoch still needs a majority of the reachable Sentinels.
+//! - The first client of a process has no previous master, so it follows the first reply of a trusted Sentinel.
+//!
+//! If a client without a connection cannot use the reported node, and no Sentinel knows of a failover, the client tries
+//! its last master again.
 
 use super::ConnectionState;
 use crate::address::Address;

@@ -1,4 +1,18 @@
 //! Uses a promoted replica before the Sentinels announce it. Either they confirm it in time, or their majority decides.
+//!
+//! Only the leader publishes the steps of a failover, and any Sentinel may become the leader, so the client subscribes
+//! to all Sentinels. Unless `followPromotion` is `'announced'`, the client reacts to these events:
+//!
+//! | event | action |
+//! |---|---|
+//! | `+failover-state-select-slave`, or `+try-failover` if a Sentinel's round trip exceeds 50 ms | hold writes |
+//! | `+selected-slave` | poll that replica, at first every 5 ms, and use it once it is a master |
+//! | a Sentinel other than the leader reports the new master with a higher epoch | confirm the promotion |
+//! | the promotion is not confirmed within two seconds, the leader's process ends, or the promoted node ends or is silent | use the master that a majority of Sentinels reports, after checking it with `ROLE` |
+//! | the connection to the promoted node is lost before the confirmation | connect to the same node again |
+//! | another leader selects the same node | hold writes, because the second promotion closes the node's client connections again |
+//! | `+promoted-slave` in a coordinated failover (Valkey) | send nothing for 100 ms, because the leader is about to close the connections |
+//! | `-failover-abort-*` from the leader | continue with the old master |
 
 mod steps;
 

@@ -4,6 +4,21 @@
 //! or with the settings that `redis-native setup` writes. The clock jumps from one event to the next. Beside the checks
 //! of the data, the client must make [`progress`] and keep its [`deadlines`]. With `-- --nocapture`, the test prints how
 //! often each property applied ([`coverage`]).
+//!
+//! In a third of the seeds, only one Sentinel is configured, and the client discovers the others. The properties are:
+//!
+//! - The client stays with a master that works and has not been replaced.
+//! - While all Sentinels answer and report the real master, and that master accepts writes, no write waits for more
+//!   than five seconds.
+//! - A write fails neither before its deadline nor more than four seconds after it. These bounds are wider while the
+//!   state of the servers allows several deadlines. A write may fail earlier if it may have run, or if it was refused
+//!   while the next write was in flight.
+//! - No write runs twice or after a later write to its key, and every write is settled.
+//! - The client counts every lost write, unless outdated Sentinels bring a former master back, or the master changes
+//!   twice between two of the client's connections.
+//!
+//! The first property has exemptions for known limits of the client, which `Exemption` in [`progress`] lists. A run
+//! counts the seeds that use each exemption, and fails if there are too many.
 
 mod coverage;
 mod deadlines;
