@@ -525,8 +525,9 @@ declare namespace createHelpers {
     /**
      * If this is a number N, the waiting commands fail with `MaxRetriesPerRequestError` each time that the
      * connection has failed N + 1 times in a row. Losing an established connection counts as one failure. If
-     * this is `null` or `false`, commands wait up to 24 days for a connection and for a reply. The queue
-     * limits, and any deadlines that you set, still apply. Default: no limit (20 in ioredis).
+     * this is `null` or `false`, commands wait for days (docs/production.md) for a connection and for a
+     * reply. The queue limits, and any deadlines that you set, still apply. Default: no limit (20 in
+     * ioredis).
      */
     maxRetriesPerRequest?: number | null | undefined;
     /**

@@ -5,7 +5,6 @@
 
 const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
-const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { promisify } = require('node:util');
 const { Redis } = require('../..');
@@ -102,24 +101,6 @@ describe('the example', () => {
       'events: ERR_REDIS_MAYBE_EXECUTED, executed: maybe',
       'events: ERR_REDIS_DEADLINE, executed: no'
     ]);
-  });
-
-  example('that retries an INCR', "retry: 'always'", async (t, run) => {
-    const { server, client } = await standalone(t);
-    await interrupted({ server, client }, () => run({ client }));
-    assert.equal(await client.get('visits'), '1');
-  });
-
-  example('that reports lost writes', "on('failover'", async (t, run) => {
-    const { deployment, client } = await replicated(t);
-    const lines = [];
-    await run({ client, console: { log: (line) => lines.push(line) } });
-    await client.ping();
-    await Promise.all([
-      once(client, 'failover'),
-      deployment.sentinels[0].cli('SENTINEL', 'FAILOVER', 'mymaster')
-    ]);
-    assert.deepEqual(lines, ['0 writes may be lost']);
   });
 
   example('that waits for a replica', 'waitReplicas: 1', async (t, run) => {

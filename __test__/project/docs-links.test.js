@@ -75,7 +75,9 @@ it('the headings that messages of released builds link to exist', () => {
     'MIGRATION.md#upgrade-jambonz',
     'docs/production.md#a-password-for-the-nodes',
     'docs/production.md#a-password-for-the-sentinels',
-    'docs/production.md#if-the-master-crashes'
+    'docs/production.md#an-outage-of-more-than-60-seconds',
+    'docs/production.md#if-the-master-crashes',
+    'docs/reliability.md#a-silent-server'
   ];
   const readme = path.join(ROOT, 'README.md');
   assert.deepEqual(links.map((link) => problem(readme, link)).filter(Boolean), []);

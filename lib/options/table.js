@@ -257,7 +257,7 @@ const SUPPORTED = {
     type: 'number | null',
     implicit: 'no limit (20 in ioredis)',
     description:
-      'If this is a number N, the waiting commands fail with `MaxRetriesPerRequestError` each time that the connection has failed N + 1 times in a row. Losing an established connection counts as one failure. If this is `null` or `false`, commands wait up to 24 days for a connection and for a reply. The queue limits, and any deadlines that you set, still apply.'
+      'If this is a number N, the waiting commands fail with `MaxRetriesPerRequestError` each time that the connection has failed N + 1 times in a row. Losing an established connection counts as one failure. If this is `null` or `false`, commands [wait for days](production.md#an-outage-of-more-than-60-seconds) for a connection and for a reply. The queue limits, and any deadlines that you set, still apply.'
   },
   reconnectOnError: {
     type: '((error: ReplyError) => boolean | 0 | 1 | 2) | null',
