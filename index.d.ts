@@ -358,7 +358,7 @@ declare namespace createHelpers {
     /**
      * The time between the checks with which the client tests its Redis server. Without Sentinels, the client
      * checks an idle connection only if you set this option. Range: 20 to 600000. Default: 500 with
-     * Sentinels, otherwise 5000.
+     * Sentinels, otherwise none.
      */
     heartbeatInterval?: number | undefined;
     /**

@@ -58,7 +58,7 @@ const OWN = {
       'While the Sentinels promote a replica, the client holds writes back. This option limits how long it holds them for each step of the promotion. If a step takes longer, the client sends the writes to the old master.'
   },
   heartbeatInterval: {
-    implicit: '500 with Sentinels, otherwise 5000',
+    implicit: '500 with Sentinels, otherwise none',
     range: [20, 600_000],
     variable: 'JAMBONES_REDIS_HEARTBEAT_INTERVAL',
     description:
