@@ -874,7 +874,10 @@ declare namespace createHelpers {
     | 'REDIS_COMMAND_UNAVAILABLE'
     /** A node or Sentinel rejected a new password. Open connections keep their credentials. */
     | 'REDIS_REAUTH_FAILED'
-    /** A server, CA or client certificate expires within 30 days. The warning is emitted once a day. */
+    /**
+     * A server, CA or client certificate is in the last third of its lifetime, and expires within 30 days. The
+     * warning is emitted once a day.
+     */
     | 'REDIS_TLS_EXPIRING'
     /** The master has restarted and may have lost acknowledged writes. */
     | 'REDIS_WRITES_POSSIBLY_LOST'

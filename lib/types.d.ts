@@ -70,6 +70,8 @@ export interface Native {
   usesResp2(): boolean;
   /** Returns the earliest expiry of each kind of certificate in use, as a Unix timestamp in seconds. */
   certificateExpiry(): Record<string, number>;
+  /** Returns the same, among the certificates that `REDIS_TLS_EXPIRING` warns about. */
+  certificatesToRenew(): Record<string, number>;
   checkHealth(): void;
   health(): import('../index.js').CoreHealth;
 }

@@ -327,7 +327,7 @@ describe('names the remedy for a server that only Node.js can reach:', () => {
 });
 
 describe('certificate expiry', () => {
-  const SOON = { days: [-1, 20.5] };
+  const SOON = { days: [-70, 20.5] };
 
   async function connect(t, serverSpecs, clientSpecs) {
     const { ca, ...pair } = certificateChain(...serverSpecs);
@@ -361,8 +361,18 @@ describe('certificate expiry', () => {
   }
 
   it('does not warn more than 30 days ahead', async (t) => {
-    const { client, warnings } = await connect(t, [{}, { days: [-1, 31] }], [{}, {}]);
+    const { client, warnings } = await connect(t, [{}, { days: [-300, 31] }], [{}, {}]);
     assert.deepEqual(warnings, []);
     assert.deepEqual(Object.keys(client.stats().certificateExpiry), ['server', 'ca', 'client']);
+  });
+
+  it('warns about a short-lived certificate only in the last third of its lifetime', async (t) => {
+    const early = { days: [-3.9, 2.1] };
+    const { client, warnings } = await connect(t, [early, early], [{}, { days: [0, 1] }]);
+    assert.deepEqual(warnings, []);
+    assert.equal(Math.floor(client.stats().certificateExpiry.server / 86_400), 2);
+
+    const late = await connect(t, [{}, { days: [-4.1, 1.9] }]);
+    assert.match(late.warnings.join(), /^the server certificate .* expires in 45 hours/);
   });
 });

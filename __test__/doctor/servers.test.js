@@ -13,6 +13,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const createHelpers = require('../..');
 const { CALLS } = require('../support/cases/every-helper');
+const { certificateChain } = require('../support/certificate-chain');
 const { complaints, examine } = require('../support/examine');
 const { mockServerFor } = require('../support/mock-server');
 const { noTerminal, runInTerminal } = require('../support/in-terminal');
@@ -372,28 +373,35 @@ describe('doctor with TLS', async () => {
     assert.ok(!report.findings.some(({ topic, level }) => topic === 'tls' && level === 'ok'));
   });
 
-  it('reports a CA and a client certificate that expire soon', { skip }, async (t) => {
-    const shortLived = (/** @type {string} */ name, /** @type {string[]} */ ...args) => {
-      const file = path.join(dir, `short-${name}.crt`);
-      execFileSync('openssl', ['req', '-x509', '-days', '10', ...args, '-out', file], { stdio: 'ignore' });
-      return file;
-    };
-    const caKey = certificates.ca.replace('.crt', '.key');
-    const ca = shortLived('ca', '-key', caKey, '-subj', '/CN=test ca');
-    const { key } = certificates.client;
-    const cert = shortLived('client', '-key', key, '-subj', '/CN=client');
-    const server = await serverWith(t, certificates.server);
-    const trusting = await serverWith(t, { ...certificates.server, ca: cert });
-    const files = { JAMBONES_REDIS_TLS_CERT_FILE: cert, JAMBONES_REDIS_TLS_KEY_FILE: key };
-    for (const [env, pattern] of [
-      [secure(server, ca), /a CA certificate expires in 9 days/],
-      [{ ...secure(trusting), ...files }, /the client certificate expires in 9 days/]
-    ]) {
-      const report = await examine(env);
-      assertFinding(report, 'tls-expires-soon', 'warning', pattern);
-      assert.equal(report.works, true);
-    }
-  });
+  for (const [days, expected] of [
+    [[0, 1], undefined],
+    [[-3.9, 2.1], undefined],
+    [[-4.1, 1.9], '1 day'],
+    [[-0.7, 0.3], 'less than a day'],
+    [[-300, 30.5], undefined],
+    [[-300, 29.5], '29 days']
+  ]) {
+    const title = `${expected ? 'reports' : 'accepts'} certificates that are valid from day ${days.join(' to day ')}`;
+    it(title, { skip }, async (t) => {
+      const folder = temporaryFolder('expiry-');
+      const files = {};
+      for (const [name, pem] of Object.entries(certificateChain({ days }, { days }))) {
+        files[name] = path.join(folder, name);
+        fs.writeFileSync(files[name], String(pem));
+      }
+      const { ca, cert, key } = files;
+      const server = await serverWith(t, { ca, cert, key });
+
+      const own = { JAMBONES_REDIS_TLS_CERT_FILE: cert, JAMBONES_REDIS_TLS_KEY_FILE: key };
+      const report = await examine({ ...secure(server, ca), ...own });
+      const subjects = expected ? ['the certificate', 'a CA certificate', 'the client certificate'] : [];
+      assert.deepEqual(
+        complaints(report).map((text) => text.replace(/^tls-expires-soon: (?:\S+: )?|, on .*/g, '')),
+        subjects.map((subject) => `${subject} expires in ${expected}`)
+      );
+      assert.deepEqual([report.works, report.exitCode], [true, expected ? 1 : 0]);
+    });
+  }
 
   it('reports a missing client certificate', { skip }, async (t) => {
     const env = secure(await serverWith(t, { ...certificates.server, clientAuth: true }));

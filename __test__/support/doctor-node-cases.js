@@ -22,7 +22,7 @@ const NODE_CASES = {
     ['node-denied', 'warning', /denies INFO: .*lost writes.*\+info/]
   ],
   'a certificate expires soon': [
-    (f) => Object.assign(f.tls[0], { daysLeft: 9 }),
+    (f) => Object.assign(f.tls[0], { daysLeft: 9, needsRenewal: true }),
     ['tls-expires-soon', 'warning', /in 9 days.*setup --renew/]
   ],
   'the server requires a client certificate': [

@@ -1,6 +1,7 @@
 'use strict';
 
 const { DOCS } = require('../shared/docs');
+const { counted } = require('../terminal/text');
 const { aboutEach, advisory, appFailure, ok, warning } = require('./finding');
 const { PROXY_ADVICE } = require('./connection-errors');
 const { UNREACHABLE_CODE } = require('../facts/server-state');
@@ -11,8 +12,6 @@ const { certificateNameAdvice, clientCertificateAdvice, untrustedCaAdvice } = re
 /** @typedef {import('../facts/types').TlsFacts} TlsFacts */
 /** @typedef {import('../connection/types').ConfigurationFacts} ConfigurationFacts */
 
-/** The same notice as in the apps' log. */
-const EXPIRY_WARNING_DAYS = 30;
 const DAY_SECONDS = 86_400;
 
 /** An expired certificate blocks every new connection, so a much older expiry date suggests a wrong clock. */
@@ -25,6 +24,9 @@ const RENEWAL_ADVICE =
   'Renew the certificate. ' +
   'In a folder that setup wrote, run redis-native setup --renew && ./servers.sh install. ' +
   'Otherwise replace the file: a data node loads it on CONFIG SET tls-cert-file, and a Sentinel when it restarts.';
+
+/** @param {number} daysLeft rounded down, and not negative */
+const expiresIn = (daysLeft) => `expires in ${daysLeft === 0 ? 'less than a day' : counted(daysLeft, 'day')}`;
 
 /**
  * @param {TlsFacts} facts
@@ -121,11 +123,11 @@ function checkCertificate(facts, reach, isSentinel, configuration) {
 
   const { address, protocol, subject, chain = [], names, validTo, daysLeft = 0 } = facts;
   if (!facts.ok) return [ok('tls', `${address}: the client trusts the certificate`)];
-  if (daysLeft < EXPIRY_WARNING_DAYS) {
+  if (facts.needsRenewal) {
     return [
       warning(
         'tls-expires-soon',
-        `${address}: the certificate ${daysLeft < 0 ? 'expired' : `expires in ${daysLeft} days`}, on ${validTo}`,
+        `${address}: the certificate ${daysLeft < 0 ? 'expired' : expiresIn(daysLeft)}, on ${validTo}`,
         RENEWAL_ADVICE
       )
     ];
@@ -176,9 +178,10 @@ const OTHER_CERTIFICATES = /** @type {const} */ ([
  */
 const checkOtherCertificates = ({ client }) =>
   OTHER_CERTIFICATES.flatMap(([kind, name, advice]) => {
-    const daysLeft = Math.floor((client?.certificateExpiry?.[kind] ?? Infinity) / DAY_SECONDS);
-    if (daysLeft >= EXPIRY_WARNING_DAYS) return [];
-    const text = `${name} ${daysLeft < 0 ? 'has expired' : `expires in ${daysLeft} days`}`;
+    const secondsLeft = client?.certificatesToRenew?.[kind];
+    if (secondsLeft === undefined) return [];
+    const daysLeft = Math.floor(secondsLeft / DAY_SECONDS);
+    const text = `${name} ${daysLeft < 0 ? 'has expired' : expiresIn(daysLeft)}`;
     return [advisory('tls-expires-soon', text, advice)];
   });
 

@@ -1,7 +1,9 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
+const { coreOf } = require('../../lib/client/handle');
 const { Redis } = require('../../lib/client/redis');
+const { secondsUntil } = require('../../lib/metrics/stats');
 const { connectNow } = require('../connection/dial');
 
 /**
@@ -35,7 +37,9 @@ async function collectClient(options, timeoutMs) {
     const first = await Promise.race([connectNow(client), sleep(timeoutMs, timeoutError, { ref: false })]);
     if (first === timeoutError) return { error: timeoutError };
     const readyAfter = performance.now() - start;
-    return { readyAfter, node, needless, servers, certificateExpiry: client.stats().certificateExpiry };
+    const { certificateExpiry } = client.stats();
+    const certificatesToRenew = secondsUntil(coreOf(client).router.main.native.certificatesToRenew());
+    return { readyAfter, node, needless, servers, certificateExpiry, certificatesToRenew };
   } catch (error) {
     const { code, message } = /** @type {any} */ (error);
     return { error: { code, message } };

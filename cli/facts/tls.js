@@ -7,6 +7,17 @@ const { fromText, translated } = require('../shared/address');
 
 const TIMEOUT_MS = 2000;
 const DAY_MS = 86_400_000;
+const MAX_WARNING_PERIOD_MS = 30 * DAY_MS;
+
+/**
+ * The rule of the warning REDIS_TLS_EXPIRING (src/tls/expiry.rs).
+ * @param {tls.PeerCertificate} certificate
+ * @returns {boolean} true in the last third of its lifetime, but at most 30 days before its end
+ */
+function needsRenewal(certificate) {
+  const [start, end] = [certificate.valid_from, certificate.valid_to].map(Date.parse);
+  return end - Date.now() < Math.min((end - start) / 3, MAX_WARNING_PERIOD_MS);
+}
 
 /**
  * @param {any} name of a certificate
@@ -49,6 +60,7 @@ function inspect(socket, host) {
     chain: chainOf(certificate),
     validTo: certificate.valid_to,
     daysLeft: Math.floor((Date.parse(certificate.valid_to) - Date.now()) / DAY_MS),
+    needsRenewal: needsRenewal(certificate),
     validFrom: certificate.valid_from,
     checkedAt: new Date().toISOString().slice(0, 'YYYY-MM-DD'.length),
     validAtInstallation: fs.statSync(__filename).ctimeMs < Date.parse(certificate.valid_to),

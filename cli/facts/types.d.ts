@@ -218,6 +218,8 @@ export interface TlsFacts {
   /** The certificate was valid when this package was installed, so the clock may have jumped since. */
   validAtInstallation?: boolean;
   daysLeft?: number;
+  /** The certificate is in the last third of its lifetime, and expires within 30 days. */
+  needsRenewal?: boolean;
   nameProblem?: string;
 }
 
@@ -232,6 +234,8 @@ export interface ClientFacts {
   servers?: string[];
   /** Seconds until the first certificate of each kind expires. */
   certificateExpiry?: { server?: number; ca?: number; client?: number };
+  /** The same, among the certificates that need renewal. */
+  certificatesToRenew?: { server?: number; ca?: number; client?: number };
 }
 
 /** Something that the app may see, but doctor cannot. */

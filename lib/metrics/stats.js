@@ -62,4 +62,4 @@ const secondsUntil = (dates) =>
  */
 const connected = ({ status }) => (status === 'ready' || status === 'monitoring' ? 1 : 0);
 
-module.exports = { connected, statsOf };
+module.exports = { connected, secondsUntil, statsOf };

@@ -274,7 +274,15 @@ impl NativeClient {
     /// The earliest expiry date for each kind of certificate in use, in seconds since 1970.
     #[napi(catch_unwind)]
     pub fn certificate_expiry<'env>(&self, env: &'env Env) -> Result<Object<'env>> {
-        objects::certificate_expiry(env, &self.config.tls_contexts().cloned().collect::<Vec<_>>())
+        let contexts = self.config.tls_contexts();
+        objects::certificate_expiry(env, contexts.flat_map(|context| context.validities()))
+    }
+
+    /// The same, among the certificates that need renewal.
+    #[napi(catch_unwind)]
+    pub fn certificates_to_renew<'env>(&self, env: &'env Env) -> Result<Object<'env>> {
+        let contexts = self.config.tls_contexts();
+        objects::certificate_expiry(env, contexts.flat_map(|context| context.validities_to_renew()))
     }
 
     #[napi(catch_unwind)]

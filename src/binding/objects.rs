@@ -6,10 +6,9 @@ use crate::address::Address;
 use crate::error::{FailedStep, TlsFault};
 use crate::outbox::{FailoverReport, IdentityCheck, Notice, Server};
 use crate::session::SessionHandle;
-use crate::tls::TlsContext;
+use crate::tls::Validity;
 use napi::Result;
 use napi::bindgen_prelude::{Buffer, Env, Function, Object};
-use std::sync::Arc;
 
 /// An object with these fields. Those with `=>` are left out if they are `None`.
 macro_rules! object {
@@ -171,11 +170,11 @@ pub(super) fn health<'env>(env: &'env Env, session: &SessionHandle) -> Result<Ob
 }
 
 /// The earliest expiry date for each kind of certificate.
-pub(super) fn certificate_expiry<'env>(
-    env: &'env Env,
-    contexts: &[Arc<TlsContext>],
-) -> Result<Object<'env>> {
-    let mut dates: Vec<_> = contexts.iter().flat_map(|context| context.expiry_dates()).collect();
+pub(super) fn certificate_expiry(
+    env: &Env,
+    certificates: impl Iterator<Item = Validity>,
+) -> Result<Object<'_>> {
+    let mut dates: Vec<_> = certificates.map(|it| (it.kind, it.not_after)).collect();
     dates.sort_unstable();
     dates.dedup_by_key(|(kind, _)| *kind);
     let mut object = Object::new(env)?;

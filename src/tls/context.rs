@@ -5,7 +5,7 @@
 
 use super::client_config::{Loaded, load};
 use super::errors::{explained, failed};
-use super::expiry::{CertificateKind, Expiry, chain_dates};
+use super::expiry::{CertificateKind, Expiry, Validity, chain_dates};
 use super::issuers::{lasting_chain, presented_chain};
 use super::openssl::OpenSsl;
 use super::options::{TlsFiles, TlsOptions};
@@ -254,9 +254,15 @@ impl TlsContext {
         self.state().expiry.servers.remove(server);
     }
 
-    /// The expiry date of each certificate in use, in seconds since 1970.
-    pub fn expiry_dates(&self) -> Vec<(CertificateKind, u64)> {
-        self.state().expiry.certificates().map(|(kind, not_after, _)| (kind, not_after)).collect()
+    /// The dates of each certificate in use.
+    pub fn validities(&self) -> Vec<Validity> {
+        self.state().expiry.certificates().map(|(validity, _)| validity).collect()
+    }
+
+    /// The dates of the certificates that the warnings are about.
+    pub fn validities_to_renew(&self) -> Vec<Validity> {
+        let now = UnixTime::now().as_secs();
+        self.validities().into_iter().filter(|validity| validity.needs_renewal(now)).collect()
     }
 }
 

@@ -19,6 +19,7 @@ mod verifier;
 pub use certificate::Certificate;
 pub use context::TlsContext;
 pub use errors::{fault_after_handshake, handshake_error, handshake_timed_out, plain_text};
+pub use expiry::Validity;
 pub use openssl::{Chain, ChainError, Flaw, KeyType, OpenSsl, Scheme};
 pub use options::{TlsFiles, TlsOptions};
 pub use trust::TrustedCas;
