@@ -1,6 +1,7 @@
 //! Tries the addresses of a host until one is suitable.
 
 use super::resolve::{Resolved, resolve};
+use super::tcp::connect;
 use crate::address::Address;
 use crate::error::Error;
 use futures_util::future::OptionFuture;
@@ -92,10 +93,6 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
             Some(()) = OptionFuture::from(give_up_at.map(sleep_until)) => return outcome.finish(address),
         }
     }
-}
-
-async fn connect(ip: SocketAddr) -> Result<TcpStream, Error> {
-    TcpStream::connect(ip).await.map_err(|error| Error::io("connect", &error))
 }
 
 /// The addresses of a host, and the state of the attempts to connect to them.

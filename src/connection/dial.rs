@@ -3,6 +3,7 @@
 use super::addresses::connect_any;
 use super::handshake::Handshake;
 use super::stream::{RawIo, Stream};
+use super::tcp::connect;
 use super::{Connection, Replication, Resolved, note_connected, resolve};
 use crate::address::Address;
 use crate::config::{Config, Endpoint};
@@ -86,11 +87,7 @@ impl Connector<'_> {
         self.progress.is_resolving.store(false, Ordering::Relaxed);
 
         let set_up = |tcp, ip: SocketAddr| async move {
-            let reopen = || async move {
-                let tcp =
-                    TcpStream::connect(ip).await.map_err(|error| Error::io("connect", &error))?;
-                self.open(tcp, reachable).await
-            };
+            let reopen = || async move { self.open(connect(ip).await?, reachable).await };
             self.handshake(self.open(tcp, reachable).await?, reopen).await
         };
         // A name may stand for a master and its replicas, as a headless service in Kubernetes does.

@@ -12,6 +12,7 @@ mod resolve;
 mod setup;
 mod state;
 mod stream;
+mod tcp;
 mod tcp_acks;
 
 pub use certificate_check::watch_certificates;
