@@ -254,7 +254,8 @@ impl Dispatcher {
     /// Decides about each unsettled request that an earlier connection has executed, or may have, now that the data of
     /// the next node is known.
     fn resolve_executed(&mut self, tape: &mut Tape) {
-        let executed = self.queue.take_executed();
+        let mut executed = self.queue.take_executed();
+        self.replay.take_back(&mut executed, &self.tracker);
         let mut withheld = Vec::new();
         let mut retries = Vec::new();
 

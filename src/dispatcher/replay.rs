@@ -102,8 +102,23 @@ impl ReplayLog {
             write.history_mut().acknowledged_digest = reply.digest();
         }
 
+        self.keep(write);
+    }
+
+    fn keep(&mut self, write: Request) {
         self.bytes += size_of::<Request>() + write.len();
         self.writes.push(write);
+    }
+
+    /// Takes back the pending replays that the new node has acknowledged before. The client follows the same promotion
+    /// again, and the Sentinels may still abandon it.
+    pub fn take_back(&mut self, requests: &mut Vec<Request>, tracker: &OffsetTracker) {
+        let is_on_node = |write: &mut Request| {
+            write.flags.contains(Flags::REPLAY)
+                && write.select_execution(tracker) == Some(Replicated::Yes)
+                && write.last_execution().is_some_and(|it| it.reply.is_none())
+        };
+        requests.extract_if(.., is_on_node).for_each(|write| self.keep(write));
     }
 
     /// After a change of connection, returns the writes of an abandoned promotion that the new node lacks.

@@ -405,6 +405,34 @@ fn a_non_idempotent_write_is_replayed_only_on_a_master_that_is_known_to_lack_it(
 }
 
 #[test]
+fn a_replay_is_kept_if_the_client_returns_to_the_promoted_node_before_it_is_sent() {
+    for (flags, is_confirmed) in [(INCR, false), (INCR, true), (SET, false), (SET, true)] {
+        let mut harness = on_provisional_master();
+        harness.submit(&[("write n", flags)]);
+        harness.reply(&format!(":1\r\n{}", bulk(&promoted(100))));
+
+        harness.client.direct(Directive::Abandon);
+        harness.client.direct(Directive::Gate(Gate::Reads));
+        harness.connect(0, "process", &master(100));
+        harness.client.direct(Directive::Failover(FailoverStatus::Promoting));
+        assert!(!harness.sent().contains("write n"));
+
+        harness.connect(1, "other", &promoted(100));
+        harness.client.direct(Directive::Failover(FailoverStatus::Provisional));
+        harness.client.direct(Directive::Gate(Gate::Provisional));
+        assert!(!harness.sent().contains("write n"), "this node has the write");
+
+        if !is_confirmed {
+            harness.client.direct(Directive::Abandon);
+            harness.connect(0, "process", &master(100));
+        }
+        harness.client.direct(Directive::Failover(FailoverStatus::None));
+        harness.client.direct(Directive::Gate(Gate::Open));
+        assert_eq!((harness.sent().contains("write n"), harness.lost()), (!is_confirmed, 0));
+    }
+}
+
+#[test]
 fn a_write_that_has_failed_is_not_replayed() {
     let mut harness = on_provisional_master();
     harness.submit(&[("incr n", INCR)]);
