@@ -63,7 +63,10 @@ impl Machine {
         // Sentinels that report a node with the wrong role are outdated, and need time.
         let extra_delay = if error.is_wrong_role() { WRONG_ROLE_DELAY_MS } else { 0 };
         self.actions.push(Action::Cause(error.brief()));
-        self.actions.push(Action::Outage(Outage::of(&error)));
+        // A search that has not tried the reported node says nothing about it, so the deadlines stay as they are.
+        if self.last_error.is_some() || error.is_about_sentinels() {
+            self.actions.push(Action::Outage(Outage::of(&error)));
+        }
         self.actions.push(Action::Unserved);
 
         if error.is_auth() {

@@ -3,6 +3,7 @@
 use super::{Harness, node, refused, reporting};
 use crate::client::Input;
 use crate::connection::Role;
+use crate::dispatcher::Outage;
 use crate::sentinel::{Answer, SentinelEvent};
 use crate::session::actions::Action;
 use crate::session::machine::{Machine, Policy};
@@ -81,6 +82,26 @@ fn a_minority_is_followed_if_the_master_cannot_be_reached_or_is_a_replica() {
         harness.finds(2, Role::Master);
         assert!(harness.uses(2));
     }
+}
+
+#[test]
+fn a_search_that_tries_no_node_keeps_the_deadline_of_a_closed_port() {
+    let mut harness = Harness::serving();
+    lose_connection(&mut harness);
+    harness.all_answer(&reporting(1, 5));
+    let dial = harness.dialled(1).expect("the master is tried");
+    harness.input(Input::DialFailed(dial, refused()));
+    assert!(harness.did(|it| matches!(it, Action::Outage(Outage::Rejected))));
+
+    // The lower epoch is ignored until the other Sentinels have failed, which also ends the search.
+    harness.done.clear();
+    harness.wait(5_000);
+    harness.answer(0, reporting(1, 0));
+    for id in [1, 2] {
+        harness.input(reports(id, refused()));
+    }
+    assert!(harness.dialled(1).is_none() && harness.did(|it| matches!(it, Action::Unserved)));
+    assert!(!harness.did(|it| matches!(it, Action::Outage(Outage::Silent))));
 }
 
 #[test]
