@@ -76,6 +76,13 @@ pub enum Leading {
     Coordinated,
 }
 
+impl Answer {
+    /// True if the Sentinel is known to lead a failover.
+    pub fn is_leading(&self) -> bool {
+        matches!(self.leading, Some(Leading::Failover | Leading::Coordinated))
+    }
+}
+
 /// A Sentinel in the list of another one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Listed {

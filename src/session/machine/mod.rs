@@ -189,8 +189,6 @@ impl Machine {
             now < failover.step_at + limit.min(self.policy.hold)
         });
 
-        let awaits_sentinels =
-            !self.pending_sentinels.is_empty() || self.view.awaits_first_answer();
         let checks_address =
             connection.address_check.is_some_and(|AddressCheck { generation, until }| {
                 now < until && self.dials.iter().any(|dial| dial.generation == generation)
@@ -205,11 +203,15 @@ impl Machine {
                 Gate::Replaced,
             ),
             (holds_for_failover, Gate::Reads),
-            (awaits_sentinels && now < connection.await_sentinels_until, Gate::Reads),
+            (self.awaits_sentinels() && now < connection.await_sentinels_until, Gate::Reads),
             (connection.silence.holds_writes(), Gate::Reads),
             (self.provisional.is_some(), Gate::Provisional),
         ];
         table.into_iter().find_map(|(applies, gate)| applies.then_some(gate)).unwrap_or(Gate::Open)
+    }
+
+    fn awaits_sentinels(&self) -> bool {
+        !self.pending_sentinels.is_empty() || self.view.awaits_first_answer()
     }
 
     fn set_gate(&mut self, gate: Gate) {

@@ -9,6 +9,7 @@ use crate::connection::Role;
 use crate::dispatcher::{FailureCodes, Outage};
 use crate::error::Error;
 use crate::outbox::{Notice, Step, failure};
+use crate::sentinel::Answer;
 use crate::session::actions::{Action, Purpose};
 use crate::time::Millis;
 
@@ -268,8 +269,13 @@ impl Machine {
             self.failover.is_some() && self.report.as_ref().is_some_and(|it| !it.has(Step::Down));
         let reply_timeout = if is_planned { self.policy.hold } else { 0 };
 
-        let awaits_sentinels = self.policy.follows_early && self.view.awaits_first_answer();
-        self.pending_sentinels.clear();
+        // A new client shares the view of older ones, but has missed the events of a failover that the view shows.
+        let (view, trust) = (&self.view, &self.trust);
+        let shows_failover = |answer: &Answer| answer.is_leading() || trust.is_newer(answer.epoch);
+        self.pending_sentinels.retain(|&id| {
+            trust.last_node().is_none() && view.answer_of(id).is_some_and(shows_failover)
+        });
+        let awaits_sentinels = self.policy.follows_early && self.awaits_sentinels();
         self.abandon_unless(&node);
 
         let before = self.connection.take().map(|connection| connection.node);

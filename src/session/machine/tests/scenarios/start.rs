@@ -84,6 +84,40 @@ fn a_new_client_knows_the_promotion_that_other_clients_have_seen() {
 }
 
 #[test]
+fn a_new_client_holds_writes_for_a_sentinel_that_has_told_others_of_a_failover() {
+    let leading = Answer { leading: Some(Leading::Failover), ..reporting(1, 5) };
+    for (earlier, holds) in [(reporting(1, 5), false), (leading, true), (reporting(2, 6), true)] {
+        let mut harness = Harness::serving();
+        harness.answer(1, earlier.clone());
+        let mut other = made_beside(&harness);
+        other.finds(1, Role::Master);
+        assert_eq!(other.holds(), holds, "{earlier:?}");
+
+        other.answer(1, reporting(2, 6));
+        assert!(other.holds());
+        other.finds(2, Role::Master);
+        assert!(other.uses(2) && !other.holds());
+    }
+}
+
+#[test]
+fn a_new_client_waits_for_that_sentinel_only_until_it_replies_fails_or_is_late() {
+    let ends: [fn(&mut Harness); 3] = [
+        |other| other.answer(1, reporting(1, 5)),
+        |other| other.input(reports(1, refused())),
+        |other| other.run_for(210),
+    ];
+    for end in ends {
+        let mut harness = Harness::serving();
+        harness.answer(1, Answer { leading: Some(Leading::Failover), ..reporting(1, 5) });
+        let mut other = made_beside(&harness);
+        other.finds(1, Role::Master);
+        end(&mut other);
+        assert!(other.uses(1) && !other.holds());
+    }
+}
+
+#[test]
 fn a_new_client_ignores_a_finished_failover() {
     for end in [SentinelEvent::Aborted, SentinelEvent::Ended, SentinelEvent::Promoted(node(2))] {
         let mut harness = Harness::serving();
