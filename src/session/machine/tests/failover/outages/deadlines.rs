@@ -47,14 +47,24 @@ pub struct Deadlines {
     counted_from: (Millis, Millis),
     pending: BTreeMap<u32, Pending>,
     seen: usize,
+    /// [`distrusts_outdated`] has applied.
+    pub has_distrusted_outdated: bool,
 }
 
 impl Deadlines {
-    /// Counts the time until `now` towards the present state.
-    pub fn pass_time(&mut self, world: &World, now: Millis, coverage: &mut Coverage) {
+    /// Counts the time until `now` towards the present state. `master` is the real master.
+    pub fn pass_time(
+        &mut self,
+        world: &World,
+        master: usize,
+        now: Millis,
+        coverage: &mut Coverage,
+    ) {
         let (table, time) = (world.setup.deadlines, now - world.now);
+        let is_distrusting = distrusts_outdated(world, master);
+        self.has_distrusted_outdated |= is_distrusting;
         for (until, kind) in self.possible_until.iter_mut().zip(KINDS) {
-            if is_possible(world, kind) {
+            if is_possible(world, kind) || (kind == Outage::NoSentinel && is_distrusting) {
                 *until = now + NOTICE_MS;
             }
         }
@@ -176,6 +186,18 @@ fn knows_of_refusal(world: &World) -> bool {
     let connection = world.machine.connection.as_ref();
     let has_waited = connection.is_some_and(|it| world.now >= it.since + FIRST_REPLICAS_MS);
     has_waited || world.peer.as_ref().is_some_and(|peer| peer.has_refused)
+}
+
+/// True if the client takes all Sentinels that it hears for those of another deployment, although one reports its last
+/// node. That node has been replaced, and has failed, so the trusted Sentinels no longer listed it (seed 916282).
+fn distrusts_outdated(world: &World, master: usize) -> bool {
+    let last = world.last_node;
+    let heard = || (0..3).filter(|&id| world.hears(id));
+    let is_foreign = |id| world.id_in_view(id).is_some_and(|known| world.view.is_foreign(known));
+    last != master
+        && world.awaits_master()
+        && heard().any(|id| world.sentinels[id].master == last && !world.sentinels[id].is_foreign())
+        && heard().all(is_foreign)
 }
 
 /// True if an attempt to find a master could now end with this kind of outage.

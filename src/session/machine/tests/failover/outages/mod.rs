@@ -150,6 +150,7 @@ impl<'a> Schedule<'a> {
             self.coverage.unreported.add(1, has_used(Exemption::Unreported));
             self.coverage.distrusts_all.add(1, has_used(Exemption::DistrustsAll));
             self.coverage.late_return.add(1, has_used(Exemption::LateReturn));
+            self.coverage.distrusts_outdated.add(1, self.deadlines.has_distrusted_outdated);
         }
         if self.has_missed_master { Ok(()) } else { count }
     }
@@ -160,7 +161,7 @@ impl<'a> Schedule<'a> {
         let next_step = (self.world.now / step + 1) * step;
         let now =
             self.world.next_event().min(next_step).min(self.next_write.max(self.world.now + 1));
-        self.deadlines.pass_time(&self.world, now, self.coverage);
+        self.deadlines.pass_time(&self.world, self.master, now, self.coverage);
         if !self.faults.is_empty() {
             self.progress.count_time(&self.world, now - self.world.now, self.coverage);
         }
@@ -214,7 +215,7 @@ impl<'a> Schedule<'a> {
 fn the_client_makes_progress_through_hours_of_faults() {
     let mut simulated = 0;
     let mut coverage = Coverage::default();
-    play_seeds(SEEDS, &[], |seed, runtime| {
+    play_seeds(SEEDS, &[911_095, 916_282], |seed, runtime| {
         let mut schedule = Schedule::new(seed, runtime, &mut coverage);
         let result = schedule.play();
         simulated += schedule.world.now;
