@@ -153,7 +153,7 @@ itRuns('the examples continue after a crash of the master', [EVENTS, SUBSCRIPTIO
   await pollUntil(() => subscription.lines.length > 0);
   assert.deepEqual(subscription.lines, promisedBy(SUBSCRIPTION));
 
-  const worker = start(WORKER, { redis, process: signals });
+  const worker = start(WORKER, { redis, subscriber, process: signals });
   const [replica] = deployment.replicas;
   await redis.rpush('jobs', 'before');
   await pollUntil(async () => (await replica.cli('GET', 'last')) === 'before');
@@ -175,8 +175,24 @@ itRuns('the examples continue after a crash of the master', [EVENTS, SUBSCRIPTIO
   await pollUntil(async () => (await replica.cli('GET', 'last')) === 'after');
 
   signals.emit('SIGTERM');
-  await Promise.all([once(redis, 'end'), worker.ended]);
+  await Promise.all([once(redis, 'end'), once(subscriber, 'end'), worker.ended]);
   assert.deepEqual((await replica.cli('SMEMBERS', 'done')).sort(), ['after', 'before']);
+});
+
+it('the worker outlasts a deadline, and shuts down while Redis is down', async (t) => {
+  const server = await redisFor(t);
+  const { client } = clientFor(t, { host: server.host, port: server.port });
+  const { client: subscriber } = clientFor(t, { host: server.host, port: server.port });
+  await Promise.all([client.ping(), subscriber.subscribe('news')]);
+  await Promise.all([new Promise((resolve) => client.once('close', resolve)), server.stop()]);
+
+  const signals = new EventEmitter();
+  const redis = client.withOptions({ deadline: 50 });
+  const { lines, ended } = start(WORKER, { redis, subscriber, process: signals });
+  await Promise.race([pollUntil(() => lines.length >= 2), ended]);
+  signals.emit('SIGTERM');
+  await ended;
+  assert.match(lines[1], /^ERR_REDIS_DEADLINE/);
 });
 
 it('every example of the guide is run by a test', () => {
