@@ -38,6 +38,26 @@ const direct =
     facts.fixedAddressClients = pids.map((pid) => ({ ...client, pid }));
   };
 
+/** The first replica has become the master, and the old master follows it. */
+function afterFailover(facts) {
+  const [old, promoted] = facts.nodes.map(({ address }) => address);
+  const swapped = JSON.stringify(facts).replace(RegExp(`${old}|${promoted}`, 'g'), (address) =>
+    address === old ? promoted : old
+  );
+  Object.assign(facts, JSON.parse(swapped));
+}
+const everyNode = (fields) => (facts) => {
+  for (const node of facts.nodes) Object.assign(node, fields);
+};
+const both = (first, second) => (facts) => {
+  first(facts);
+  second(facts);
+};
+/** A setting of all nodes stays through a failover, and is then corrected. */
+const throughFailover = (change) => [change, both(change, afterFailover), afterFailover];
+/** Doctor can test a permission only on the master, so it sees the correction when the node is the master again. */
+const onMaster = (fields) => [master(fields), afterFailover, healthy];
+
 /** @returns {string[][]} the lines that are printed for each report after the first */
 function watch(...changes) {
   const [first, ...later] = changes.map((change) => {
@@ -51,6 +71,31 @@ function watch(...changes) {
 
 /** The changes to healthy facts. Only the last one ends the problem that the pattern matches. */
 const CASES = {
+  'maxmemory 0 on a former master': [
+    throughFailover(everyNode({ maxmemory: 0 })),
+    /10\.0\.0\.1:6379 has maxmemory 0/
+  ],
+  'eviction on a former master': [
+    throughFailover(everyNode({ policy: 'allkeys-lru' })),
+    /10\.0\.0\.1:6379 evicts/
+  ],
+  'no persistence on a former master': [
+    throughFailover(everyNode({ snapshots: false })),
+    /10\.0\.0\.1:6379 has no pers/
+  ],
+  'a setting of a replica that the master gets too': [
+    [replica({ maxmemory: 0 }), everyNode({ maxmemory: 0 }), healthy],
+    /10\.0\.0\.2:6379 has maxmemory 0/
+  ],
+  'commands that a former master denies': [onMaster({ denied: ['ZPOPMIN'] }), /ZPOPMIN/],
+  'CLIENT KILL, which a former master denies': [
+    onMaster({ deniedAtParting: ['CLIENT KILL'] }),
+    /CLIENT KILL/
+  ],
+  'min-replicas-to-write of a master that stops': [
+    [master({ minReplicas: 2 }), stopped(0), healthy],
+    /loss of one replica/
+  ],
   'a lag that grows': [[lags(6), lags(16), lags(26), healthy], /10\.0\.0\.2:6379 is 0 bytes and 26 s behind/],
   'the lag of one of two replicas': [[lags(6, 6), lags(16, 16), lags(0, 26)], /10\.0\.0\.2:6379 .* behind/],
   'a lag of a replica that the master drops': [[lags(56), stopped(1), stopped(1), healthy], /56 s behind/],

@@ -108,6 +108,13 @@ function checkPersistence({ address, snapshots, appendOnly }, { configuration })
 }
 
 /**
+ * @param {NodeFacts} node
+ * @param {Facts} facts
+ * @returns {Finding[]} the findings about that node, even if the report leaves them to the master
+ */
+const checkMemoryOf = (node, facts) => [...checkEviction(node), ...checkPersistence(node, facts)];
+
+/**
  * @param {Facts} facts
  * @returns {Finding[]}
  */
@@ -118,10 +125,7 @@ function checkMemory(facts) {
   const others = seen.filter(
     (node) => node.role !== 'master' && masters.every((master) => differs(node, master))
   );
-  return aboutEach([...masters, ...others], (node) => [
-    ...checkEviction(node),
-    ...checkPersistence(node, facts)
-  ]);
+  return aboutEach([...masters, ...others], (node) => checkMemoryOf(node, facts));
 }
 
 /**
@@ -134,4 +138,4 @@ const differs = (a, b) =>
   a.snapshots !== b.snapshots ||
   a.appendOnly !== b.appendOnly;
 
-module.exports = { checkMemory };
+module.exports = { checkMemory, checkMemoryOf };

@@ -3,6 +3,7 @@
 // Compares the findings of consecutive reports. The text of a finding changes with the figures in it, so a
 // problem is identified by its id and by its servers.
 
+const { checkMemoryOf } = require('../../checks/memory');
 const { lagOf } = require('../../facts/replica-lag');
 const { isProblem } = require('../report');
 
@@ -16,7 +17,29 @@ const { isProblem } = require('../report');
  * @property {string} line
  * @property {string[]} servers beginning with the one that it is about
  * @property {number} evidence how well doctor could examine that server
+ * @property {string} [role] of that server, if it is a node
  */
+
+/**
+ * Doctor looks for these problems only on the master, or only on a replica. So a failover hides them.
+ * @type {import('../../checks/types').FindingId[]}
+ */
+const SEEN_IN_ONE_ROLE = [
+  'cannot-rejoin',
+  'commands-denied',
+  'commands-failed',
+  'counters-denied',
+  'database-denied',
+  'keys-denied',
+  'parting-denied',
+  'password-not-needed',
+  'promoted-rejects-writes',
+  'promotion-impossible',
+  'write-refused'
+];
+
+/** @type {(address: string, facts: Facts) => import('../../facts/types').NodeFacts | undefined} */
+const nodeAt = (address, { nodes }) => nodes.find((node) => node.address === address);
 
 /**
  * @param {Finding} finding
@@ -46,8 +69,24 @@ function problemsIn({ facts, findings }) {
     .map((finding) => {
       const { level, text, advice, servers = [] } = finding;
       const line = `${level}: ${text}${advice ? ` -> ${advice}` : ''}`;
-      return { finding, line, servers, evidence: evidenceOf(finding, servers[0], facts) };
+      const evidence = evidenceOf(finding, servers[0], facts);
+      return { finding, line, servers, evidence, role: nodeAt(servers[0], facts)?.role };
     });
+}
+
+/**
+ * @param {Problem} problem that a later report lacks
+ * @param {Facts} facts of that report
+ * @returns {boolean} whether the problem may still exist
+ */
+function isHidden({ finding, servers: [server], evidence, role }, facts) {
+  if (evidenceOf(finding, server, facts) < evidence) return true;
+  const node = nodeAt(server, facts);
+  if (!node) return false;
+  if (SEEN_IN_ONE_ROLE.includes(finding.id)) return node.role !== role;
+
+  // The report leaves out the memory findings of a replica that has the master's settings.
+  return checkMemoryOf(node, facts).some(({ id, level }) => id === finding.id && level !== 'ok');
 }
 
 /** @type {(one: Problem, other: Problem) => boolean} */
@@ -90,8 +129,7 @@ class OpenProblems {
       if (now && isProblem(now.finding)) continue;
 
       // A problem has not ended if another one now reports its cause, or if doctor can no longer see it.
-      const isHidden = evidenceOf(old.finding, old.servers[0], report.facts) < old.evidence;
-      if (now || isHidden) this.#open.push(old);
+      if (now || isHidden(old, report.facts)) this.#open.push(old);
       else lines.push(`resolved: ${old.line}`);
     }
     return lines;
