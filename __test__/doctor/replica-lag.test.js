@@ -4,7 +4,10 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
 const { exitCode, runChecks } = require('../../cli/checks');
+const { collect } = require('../../cli/facts');
+const { collectReplicaLag } = require('../../cli/facts/replica-lag');
 const { healthyFacts } = require('../support/doctor-facts');
 const { examine } = require('../support/examine');
 const { redisFor, sentinelsFor } = require('../support/fixtures');
@@ -66,6 +69,21 @@ describe('the lag of a real replica', { concurrency: true }, () => {
       const { facts, findings } = await examine(env);
       return stateIn(facts, at(replicas[0])) === 'in sync' && lagWarnings(findings).length === 0;
     });
+  });
+
+  it('is no warning if the replica catches up within five seconds', async (t) => {
+    const { master, replicas, env } = await sentinelsFor(t, { replicas: 1, downAfter: 60_000 });
+    await replicas[0].cli('CLIENT', 'PAUSE', 120_000, 'WRITE');
+    await master.cli('SET', 'call', 'x'.repeat(200 * 1024));
+    const { facts, options } = await collect(env);
+
+    // The test starts the measurement again, so that the pause ends at a known time after its start.
+    facts.nodes[0].offsetReadAt = performance.now();
+    const measured = collectReplicaLag(facts, options);
+    await sleep(1800);
+    await replicas[0].cli('CLIENT', 'UNPAUSE');
+    await measured;
+    assert.deepEqual([facts.nodes[1].isOverdue, lagWarnings(runChecks(facts))], [false, []]);
   });
 
   it('is not measured against a master with another replication id', async (t) => {
