@@ -68,7 +68,8 @@ describe('the problems in the report', () => {
         const facts = healthyFacts();
         for (const index of stopped) stopServer(facts, index);
         const text = reportOn(facts, { verbose });
-        for (const advice of [/SENTINEL RESET/g, /Nothing listens/g])
+        const forOthers = stopped.includes(0) ? /Do not start/g : /SENTINEL RESET/g;
+        for (const advice of [forOthers, /Nothing listens/g])
           assert.equal(inOneLine(text).match(advice).length, 1, text);
       }
     }

@@ -7,13 +7,18 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { runChecks } = require('../../cli/checks');
 const { failedReach, healthyFacts, standaloneFacts } = require('../support/doctor-facts');
+const { NODE_CASES } = require('../support/doctor-node-cases');
+const { SENTINEL_CASES } = require('../support/doctor-sentinel-cases');
 const { examine } = require('../support/examine');
 const { sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
-const { adviceIn, stopServer } = require('./reports');
+const { inOneLine } = require('../support/run-command');
+const { adviceIn, reportOn, stopServer } = require('./reports');
 
 const LEAVE_STOPPED = /Do not start or restart the master until a replica is promoted: .* older data/;
+const PROCEDURE = /^Do not start or restart any node or Sentinel yet: doctor cannot tell .*\/recovery\.md /;
 const STARTS = /(?<!not |not start or )\b(?:start|restart|restore) (?:the|that|it|\d)|and a restart/i;
+const CHANGES_ROLE = /SENTINEL (?:FAILOVER|RESET)|REPLICAOF|replica-priority|promot/i;
 
 const viewsOf = ({ sentinels, nodes }, index) =>
   sentinels.flatMap(({ replicas = [] }) =>
@@ -40,7 +45,7 @@ const MOMENTS = {
   'and is being replaced': eachMasterView((view) => view.flags.push('s_down', 'failover_in_progress'))
 };
 
-const running = { hasWrites: true, isRunning: true, priority: 100, linkDownFor: 3000 };
+const running = { hasWrites: true, isRunning: true, priority: 100, linkDownFor: 1000 };
 const restarted = { ...running, hasWrites: false, linkDownFor: -1000 };
 const REPLICAS = {
   running,
@@ -48,7 +53,9 @@ const REPLICAS = {
   stopped: { ...restarted, isRunning: false, linkDownFor: 0 },
   restarted,
   'restarted on Redis 6.2': { ...restarted, linkDownFor: Date.now() },
-  'restarted and preferred': { ...restarted, priority: 10 }
+  'restarted and preferred': { ...restarted, priority: 10 },
+  'cut off earlier': { ...restarted, linkDownFor: 20_000 },
+  'cut off earlier and preferred': { ...restarted, linkDownFor: 20_000, priority: 10 }
 };
 
 /** The indexes of the Sentinels that are stopped. The first one is on the master's host. */
@@ -59,10 +66,10 @@ function factsOf({ reach, moment, replicas, stoppedSentinels }) {
   facts.nodes[0] = { address: facts.nodes[0].address, expected: 'master', reach, denied: [], unseen: [] };
   moment(facts);
 
-  for (const [i, { isRunning, priority, linkDownFor }] of replicas.entries()) {
+  for (const [i, { isRunning, hasWrites, priority, linkDownFor }] of replicas.entries()) {
     const state = isRunning
-      ? { link: 'down', priority }
-      : { link: undefined, reach: failedReach('ECONNREFUSED') };
+      ? { link: 'down', priority, offset: hasWrites ? 1000 : 500, secondsWithoutLink: linkDownFor / 1000 }
+      : { link: undefined, offset: undefined, reach: failedReach('ECONNREFUSED') };
     Object.assign(facts.nodes[i + 1], state);
     const flags = isRunning ? ['slave'] : ['slave', 's_down'];
     for (const view of viewsOf(facts, i + 1))
@@ -78,38 +85,49 @@ function factsOf({ reach, moment, replicas, stoppedSentinels }) {
   return facts;
 }
 
-/** @returns {object | undefined} the replica that becomes the master if an operator follows the advice */
-function promotedAfter(advice, { replicas, stoppedSentinels, moment }) {
-  const nodes = replicas.map((replica, i) => ({ ...replica, address: `10.0.0.${i + 2}:6379` }));
-  for (const [, priority, list] of advice.matchAll(/CONFIG SET replica-priority (\d+) on (.*?)[,.] /g))
-    for (const node of nodes) if (list.includes(node.address)) node.priority = Number(priority);
-
-  const isUnderWay = moment === MOMENTS['and is being replaced'];
-  if (stoppedSentinels.length > 1 && !isUnderWay && !/SENTINEL FAILOVER/.test(advice)) return undefined;
-  return nodes
-    .filter(({ isRunning, priority }) => isRunning && priority > 0)
+/** @returns {object | undefined} the replica that the Sentinels would promote */
+const preferredOf = (replicas) =>
+  replicas
+    .filter(({ isRunning, priority, linkDownFor }) => isRunning && priority > 0 && linkDownFor < 30_000)
     .sort((a, b) => a.priority - b.priority || b.hasWrites - a.hasWrites)[0];
+
+function assertOthersChangeNothing(facts) {
+  const [first, ...others] = runChecks(facts);
+  assert.equal(first.id, 'node-unreachable');
+  assert.doesNotMatch(first.advice, STARTS);
+  for (const { id, advice = '' } of others)
+    for (const pattern of [STARTS, CHANGES_ROLE]) assert.doesNotMatch(advice, pattern, id);
 }
 
 describe('the advice for a stopped master', () => {
   for (const [fault, reach] of Object.entries(FAULTS)) {
     for (const [when, moment] of Object.entries(MOMENTS)) {
-      it(`leads to a master with every replicated write, if it ${fault} ${when}`, () => {
-        for (const first of [REPLICAS.running, REPLICAS['running with priority 0']]) {
-          for (const [name, second] of Object.entries(REPLICAS)) {
-            for (const stoppedSentinels of STOPPED_SENTINELS) {
-              const state = { reach, moment, replicas: [first, second], stoppedSentinels };
-              const facts = factsOf(state);
-              const [advice] = adviceIn(facts);
-              const context = `${name}, ${stoppedSentinels.length} Sentinels stopped: ${advice}`;
+      it(`is a promotion only if that keeps every replicated write, if it ${fault} ${when}`, () => {
+        const pairs = Object.keys(REPLICAS).flatMap((one, i, all) =>
+          all.slice(i).map((other) => [one, other])
+        );
+        for (const names of pairs) {
+          for (const stoppedSentinels of STOPPED_SENTINELS) {
+            const replicas = names.map((name) => REPLICAS[name]);
+            // The Sentinels have only just had a reply, and no replica contradicts them.
+            if (moment === MOMENTS['a moment ago'] && !replicas.some(({ isRunning }) => isRunning)) continue;
 
-              assert.match(advice, LEAVE_STOPPED, context);
-              assert.equal(promotedAfter(advice, state)?.hasWrites, true, context);
-              for (const { id, advice: other = '' } of runChecks(facts)) {
-                assert.doesNotMatch(other, /start the (?:server|master)\b(?! until)|restart it/i, id);
-                if (STARTS.test(other)) assert.match(other, LEAVE_STOPPED, id);
-              }
+            const facts = factsOf({ reach, moment, replicas, stoppedSentinels });
+            const [advice] = adviceIn(facts);
+            const context = `${names}, ${stoppedSentinels.length} Sentinels stopped: ${advice}`;
+            assertOthersChangeNothing(facts);
+            if (!preferredOf(replicas)?.hasWrites) {
+              assert.match(advice, PROCEDURE, context);
+              assert.doesNotMatch(advice, /SENTINEL FAILOVER|promot|about to start/, context);
+              continue;
             }
+
+            const canElect = stoppedSentinels.length < 2 || moment === MOMENTS['and is being replaced'];
+            const step = canElect
+              ? /Wait until the Sentinels have promoted/
+              : /not just cut off.* \.\/servers\.sh install.* SENTINEL FAILOVER mymaster on Sentinel 10\.0\.0\.2:26379.* NOGOODSLAVE/;
+            for (const pattern of [LEAVE_STOPPED, step, /last seconds can be lost/])
+              assert.match(advice, pattern, context);
           }
         }
       });
@@ -124,32 +142,109 @@ describe('the advice for a stopped master', () => {
       stoppedSentinels: []
     });
 
-  it('assumes that a replica has newer data if the Sentinels do not list their replicas', () => {
-    for (const hidden of [
-      { replicas: undefined },
-      { replicas: [] },
-      { replicas: undefined, master: undefined }
-    ]) {
+  const eachSentinel = (fields) => (facts) => {
+    for (const sentinel of facts.sentinels) Object.assign(sentinel, fields);
+  };
+  const eachReplica = (fields) => (facts) => {
+    for (const node of facts.nodes.slice(1)) Object.assign(node, fields);
+  };
+  const unlisted = (fields) => (facts) => {
+    facts.nodes.splice(1);
+    eachSentinel(fields)(facts);
+  };
+
+  for (const [title, change] of Object.entries({
+    'the Sentinels deny the list of replicas': unlisted({ replicas: undefined }),
+    'the Sentinels deny all details': unlisted({ replicas: undefined, master: undefined }),
+    'a replica is not announced': eachMasterView((view) => view.replicas++),
+    'the Sentinels have forgotten the replicas': (facts) => {
+      unlisted({ replicas: [] })(facts);
+      eachMasterView((view) => (view.replicas = 0))(facts);
+    },
+    'the Sentinels have started after the master stopped': eachMasterView(
+      (view) => (view.hasNeverReplied = true)
+    ),
+    'the Sentinels cannot reach the replicas': (facts) => {
+      for (const view of [1, 2].flatMap((index) => viewsOf(facts, index))) view.flags.push('s_down');
+    },
+    "the Sentinels' time limit, which counts from s_down, has passed": (facts) => {
+      eachMasterView((view) => Object.assign(view, { silence: 60_000, flaggedFor: 5000 }))(facts);
+      for (const view of [1, 2].flatMap((index) => viewsOf(facts, index))) view.linkDownFor = 60_000;
+    },
+    'the replicas follow another node': eachReplica({ follows: '10.0.0.9:6379' }),
+    'a replica with the priority 0 has more data': (facts) =>
+      Object.assign(facts.nodes[2], { priority: 0, offset: 1001 }),
+    'a replica has data from before a restart of the master': (facts) =>
+      Object.assign(facts.nodes[2], { replicationId: 'earlier', offset: 500 }),
+    'a stopped node last reported more data': eachSentinel({
+      lastSeen: [{ runId: 'stopped', replicationId: 'ours', offset: 1001 }]
+    })
+  })) {
+    it(`is the procedure if ${title}`, () => {
       const facts = killed([running, running]);
-      facts.nodes.splice(1);
-      for (const sentinel of facts.sentinels) Object.assign(sentinel, hidden);
-      assert.match(adviceIn(facts)[0], LEAVE_STOPPED);
+      change(facts);
+      assert.match(adviceIn(facts)[0], PROCEDURE);
+    });
+  }
+
+  for (const [title, change] of Object.entries({
+    'one Sentinel has started after the master stopped': (facts) => {
+      eachMasterView((view) => (view.silence = 20_000))(facts);
+      eachReplica({ secondsWithoutLink: 20 })(facts);
+      Object.assign(facts.sentinels[0].master, { silence: 4000, hasNeverReplied: true });
+    },
+    'the replicas know the master by its name': eachReplica({ follows: 'redis-0:6379' }),
+    'a stopped node has data from before the last failover': (facts) => {
+      eachReplica({ previousHistory: { id: 'earlier', offset: 700 } })(facts);
+      eachSentinel({ lastSeen: [{ runId: 'stopped', replicationId: 'earlier', offset: 500 }] })(facts);
+    },
+    'a failover has promoted a replica': (facts) => {
+      MOMENTS['and is being replaced'](facts);
+      Object.assign(facts.nodes[1], {
+        role: 'master',
+        follows: undefined,
+        link: undefined,
+        replicationId: 'new'
+      });
+    }
+  })) {
+    it(`is to wait if ${title}`, () => {
+      const facts = killed([running, running]);
+      change(facts);
+      assert.match(adviceIn(facts)[0], /Wait until the Sentinels have promoted/);
+    });
+  }
+
+  it('comes first, and no other fault adds advice that starts or promotes a server', () => {
+    for (const [change] of Object.values({ ...NODE_CASES, ...SENTINEL_CASES })) {
+      const facts = healthyFacts();
+      change(facts);
+      if (!facts.sentinels.some(({ master }) => master) || facts.nodes[0].loading) continue;
+      facts.nodes[0] = killed([]).nodes[0];
+      MOMENTS['and is flagged'](facts);
+      assert.match(adviceIn(facts)[0], /^Do not start/);
+      assertOthersChangeNothing(facts);
     }
   });
 
-  it('does not promise a failover if the Sentinels cannot reach the running replica', () => {
-    const facts = killed([running, REPLICAS.stopped]);
-    for (const view of viewsOf(facts, 1)) view.flags.push('s_down');
-    const [advice] = adviceIn(facts);
-    assert.match(advice, LEAVE_STOPPED);
-    assert.match(advice, /cannot promote 10\.0\.0\.2:6379 now.* SAVE on 10\.0\.0\.2:6379/);
+  it("is the same behind a proxy that closes connections, such as Docker's", () => {
+    for (const code of ['ECONNRESET', 'EPIPE']) {
+      const facts = killed([running, running]);
+      facts.nodes[0].reach = failedReach(code);
+      assert.match(adviceIn(facts)[0], LEAVE_STOPPED, code);
+    }
   });
 
-  it('names the risk if no Sentinel shows what state the nodes are in', () => {
+  it('begins with the addresses if no Sentinel replies, and starts them only beside a running master', () => {
     const facts = healthyFacts();
     for (const index of [0, 1, 2]) stopServer(facts, index);
     facts.nodes = [];
-    assert.match(adviceIn(facts)[0], /leave it stopped until that replica is promoted/);
+    const [first, ...others] = adviceIn(facts);
+    assert.match(
+      first,
+      /^Check the Sentinels' addresses.* master is running, start the Sentinels.*recovery\.md/
+    );
+    assert.doesNotMatch(others.join(' '), STARTS);
   });
 
   it('keeps the data of the new nodes during a migration, and enables no failover', () => {
@@ -158,7 +253,10 @@ describe('the advice for a stopped master', () => {
       const facts = factsOf({ reach: FAULTS['is killed'], moment, replicas, stoppedSentinels: [] });
       for (const node of facts.nodes.slice(1)) node.migratesFrom = facts.nodes[0].address;
       const [advice] = adviceIn(facts);
-      assert.match(advice, /^Do not start the old Redis yet.* SAVE on 10\.0\.0\.2:6379.* Start it again/);
+      assert.match(
+        advice,
+        /^Do not start the old Redis yet.* First copy .* SAVE on 10\.0\.0\.2:6379.* Start it again/
+      );
       assert.doesNotMatch(advice, /replica-priority|SENTINEL FAILOVER/);
     }
   });
@@ -172,16 +270,30 @@ describe('the advice for a stopped master', () => {
     }
   });
 
-  it('is to start it if it has no replica, or no Sentinels', () => {
-    const alone = healthyFacts();
-    alone.nodes.splice(1);
-    for (const sentinel of alone.sentinels) {
-      sentinel.replicas = [];
-      Object.assign(sentinel.master, { replicas: 0, flags: ['master', 's_down'] });
-    }
-    for (const facts of [alone, standaloneFacts()]) {
-      facts.nodes[0].reach = FAULTS['is killed'];
-      assert.match(adviceIn(facts)[0], /^Nothing listens on this address: start the server/);
+  it('calls a server hung that accepts connections, and does not say to start it', () => {
+    const facts = healthyFacts();
+    stopServer(facts, 2);
+    facts.nodes[2].reach = facts.sentinels[2].reach = FAULTS.hangs;
+    const report = inOneLine(reportOn(facts, { verbose: true }));
+    assert.match(report, /10\.0\.0\.3:6379 is hung/);
+    assert.doesNotMatch(report, /\bstart th/i);
+  });
+
+  it('is to start it if it has no Sentinels', () => {
+    const facts = standaloneFacts();
+    facts.nodes[0].reach = FAULTS['is killed'];
+    assert.match(adviceIn(facts)[0], /^Nothing listens on this address: start the server/);
+  });
+
+  it('is not given if only this machine cannot use the master', () => {
+    for (const reach of [
+      ...Object.values(FAULTS),
+      failedReach('ERR_REDIS_AUTH'),
+      failedReach('ECONNRESET')
+    ]) {
+      const facts = healthyFacts();
+      facts.nodes[0].reach = reach;
+      assert.doesNotMatch(inOneLine(reportOn(facts)), /recovery\.md|Do not start/, reach.code);
     }
   });
 });
@@ -189,13 +301,12 @@ describe('the advice for a stopped master', () => {
 describe('following the advice for a killed master keeps every write', { concurrency: true }, () => {
   const at = ({ host, port }) => `${host}:${port}`;
 
-  for (const [title, { priorities, stoppedSentinels = 0 }] of Object.entries({
+  for (const [title, { stoppedSentinels = 0 }] of Object.entries({
     'before the Sentinels have noticed': {},
-    'without enough Sentinels': { stoppedSentinels: 2 },
-    'if the replica has the priority 0': { priorities: [0] }
+    'without enough Sentinels': { stoppedSentinels: 2 }
   })) {
     it(title, async (t) => {
-      const deployment = await sentinelsFor(t, { replicas: 1, priorities, downAfter: 60_000 });
+      const deployment = await sentinelsFor(t, { replicas: 1, downAfter: 60_000 });
       const { master, replicas, sentinels, name, env } = deployment;
       const [replica] = replicas;
       await master.cli('SAVE');
@@ -208,8 +319,6 @@ describe('following the advice for a killed master keeps every write', { concurr
 
       const [advice] = adviceIn((await examine(env)).facts);
       assert.match(advice, LEAVE_STOPPED);
-      if (advice.includes(`CONFIG SET replica-priority 100 on ${at(replica)}`))
-        await replica.cli('CONFIG', 'SET', 'replica-priority', 100);
       // This only shortens the wait.
       for (const sentinel of sentinels)
         await sentinel.cli('SENTINEL', 'SET', name, 'down-after-milliseconds', 2000);

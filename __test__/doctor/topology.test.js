@@ -51,14 +51,10 @@ async function listTwice(t, { master, sentinels, name }, replica) {
 }
 
 /** Runs the commands that a finding gives, in their order. */
-async function followAdvice({ advice }, { sentinels, nodes }) {
-  const commands =
-    /SENTINEL (?:RESET|REMOVE) \w+|SENTINEL (?:MONITOR|SET) [^,]+?\d(?=,|\. )|REPLICAOF NO ONE/g;
+async function followAdvice({ advice }, { sentinels }) {
+  const commands = /SENTINEL (?:RESET|REMOVE) \w+|SENTINEL (?:MONITOR|SET) [^,]+?\d(?=,|\. )/g;
   for (const [command] of advice.matchAll(commands)) {
-    const servers = command.startsWith('SENTINEL')
-      ? sentinels
-      : nodes.filter((one) => advice.includes(at(one)));
-    for (const server of servers) await server.cli(...command.split(' '));
+    for (const sentinel of sentinels) await sentinel.cli(...command.split(' '));
   }
 }
 
@@ -162,8 +158,7 @@ describe('a wrong picture of the deployment', { concurrency: 3 }, () => {
 
     const finding = findingOf(await examine(deployment.env), 'master-is-replica');
     assert.match(finding.text, /is a replica of itself/);
-    await followAdvice(finding, { ...deployment, nodes: [deployment.master] });
-    await pollUntil(async () => (await examine(deployment.env)).works, NOTICE);
+    assert.match(finding.advice, /^Do not start .* cannot tell which node has the newest data.*recovery\.md/);
   });
 
   it('is not reported for host names, a chained replica, or replication through a proxy', async (t) => {

@@ -132,11 +132,7 @@ const NODE_CASES = {
       }
       Object.assign(f.nodes[0], { reach: down('ECONNREFUSED') });
     },
-    [
-      'node-unreachable',
-      'failure',
-      /^(?!.*failover is in progress).*until a replica is promoted.*replica-priority 100/
-    ]
+    ['node-unreachable', 'failure', /^(?!.*failover is in progress).*Do not start.*recovery\.md/]
   ],
   'persistence is off': [
     (f) => Object.assign(f.nodes[0], { snapshots: false }),

@@ -2,6 +2,14 @@
 
 // The commands that findings tell an operator to paste.
 
+const { DOCS } = require('../shared/docs');
+
+/** The page with the commands that restore a master in any state of the deployment. */
+const RECOVERY_PAGE = `${DOCS}/recovery.md`;
+const PROCEDURE =
+  'Do not start or restart any node or Sentinel yet: doctor cannot tell which node has the newest data, ' +
+  `and a master with older data would erase it. Follow ${RECOVERY_PAGE} to get a master again.`;
+
 /** Runs doctor with the operator's credentials, in the folder that `setup` writes. */
 const DOCTOR_AS_OPERATOR = '(set -a; . ./app.env; . ./operator.env; redis-native doctor)';
 
@@ -41,4 +49,4 @@ const nameArgument = ({ configuration: { masterName = '' } }) => quoted(masterNa
 const resetCommand = ({ configuration: { masterName = '' } }) =>
   `SENTINEL RESET ${quoted(masterName.replace(/[*?[\\]/g, '\\$&'))}`;
 
-module.exports = { COMMAND, DOCTOR_AS_OPERATOR, nameArgument, resetCommand };
+module.exports = { COMMAND, DOCTOR_AS_OPERATOR, PROCEDURE, RECOVERY_PAGE, nameArgument, resetCommand };

@@ -5,7 +5,7 @@
 const { fromText } = require('../shared/address');
 const { DOCS, errorCodeUrl } = require('../shared/docs');
 const { messageWithCode } = require('../../lib/errors');
-const { UNREACHABLE_CODE, isFailoverNear } = require('../facts/server-state');
+const { UNREACHABLE_CODE, isFailoverNear, isHung } = require('../facts/server-state');
 const { requirePasswordAdvice } = require('./password-advice');
 const { certificateNameAdvice, clientCertificateAdvice, credentialVariables } = require('./settings');
 
@@ -21,8 +21,8 @@ const { certificateNameAdvice, clientCertificateAdvice, credentialVariables } = 
  * @property {boolean} isTlsFailure a TLS finding describes the cause
  * @property {string} [announcedBy] the directive that sets the address, if the Sentinels can reach the server
  * @property {boolean} [isHostReached] a Sentinel on the same host replies, so the host is correct
- * @property {boolean} [isMaster] the server is the Sentinels' master and has replicas, so its restart could erase writes
- * @property {boolean} [isMasterStopped] start-order.js says which server may start
+ * @property {boolean} [isMaster] the server is the Sentinels' master, so its restart could erase writes
+ * @property {boolean} [isMasterStopped] the master has stopped or is unknown, so another finding says what may start
  */
 
 const PROXY_ADVICE =
@@ -115,7 +115,8 @@ function announceAdvice({ announcedBy, configuration }) {
  * @param {Reach} reach of a failed connection
  * @param {Context} context
  */
-function connectionAdvice({ code = '', message = '', failedStep, tlsFault, dropped, holders }, context) {
+function connectionAdvice(reach, context) {
+  const { code = '', message = '', failedStep, tlsFault, dropped, holders } = reach;
   const { address, speaksTls, announcedBy, isHostReached, isMaster, isMasterStopped } = context;
   if (holders) {
     const advice =
@@ -133,12 +134,13 @@ function connectionAdvice({ code = '', message = '', failedStep, tlsFault, dropp
     return `${open} The address may also belong to the servers' private network. ${announceAdvice(context)}`;
   }
 
-  if (code === 'ETIMEDOUT' && failedStep === 'login') {
+  if (isHung({ reach }) && (failedStep === 'login' || (isMasterStopped && isMaster))) {
+    const next = isMaster
+      ? `. If you end the process, ${LEAVE_STOPPED}`
+      : ', and restart it if this persists.';
     return (
-      'The host accepts connections, but the process does not reply. ' +
-      (isMaster
-        ? `Check its load, log and disk. If you end the process, ${LEAVE_STOPPED} `
-        : 'Check its load, log and disk, and restart it if this persists. ') +
+      'The server is hung: the host accepts connections, but the process does not reply. ' +
+      `Check its load, log and disk${isMasterStopped ? '.' : next} ` +
       'If the address belongs to a proxy or load balancer, check that it can reach Redis.'
     );
   }

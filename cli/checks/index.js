@@ -9,11 +9,11 @@ const { checkFixedAddressClients } = require('./fixed-address-clients');
 const { checkPm2, checkRejections, withBlindSpots } = require('./local-apps');
 const { checkMemory } = require('./memory');
 const { withMigration } = require('./migration');
+const { withMissingMaster } = require('./missing-master');
 const { checkMonitoredReplica } = require('./monitored-replica');
 const { checkNodes } = require('./nodes');
 const { checkQuickRestart } = require('./quick-restart');
 const { checkScriptVersions } = require('./script-versions');
-const { withStartOrder } = require('./start-order');
 const { playFailover } = require('./failover');
 const { checkSentinels } = require('./sentinels');
 const { checkFailoverReadiness } = require('./failover-readiness');
@@ -57,7 +57,7 @@ function runChecks(facts, planned) {
     ...checkRoundTrips(facts),
     ...checkClocks(facts)
   );
-  return withBlindSpots(facts, withMigration(facts, withStartOrder(facts, findings)));
+  return withBlindSpots(facts, withMissingMaster(facts, withMigration(facts, findings)));
 }
 
 /**

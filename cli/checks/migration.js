@@ -3,7 +3,7 @@
 const { PAGE } = require('../facts/migration-progress');
 const { about, appFailure, consequenceIf, failoverFailure, warning } = require('./finding');
 const { hasCandidate, isLost } = require('../facts/server-state');
-const { oldRedisAdvice } = require('./start-order');
+const { oldRedisAdvice } = require('./missing-master');
 
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('./types').Finding} Finding */

@@ -6,7 +6,7 @@
 const { fromText } = require('../shared/address');
 const { about, appFailure } = require('./finding');
 const { hasCandidate, isFailoverInProgress, isSameProcess } = require('../facts/server-state');
-const { nameArgument, resetCommand } = require('./commands');
+const { PROCEDURE, RECOVERY_PAGE, nameArgument } = require('./commands');
 
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('../facts/types').NodeFacts} NodeFacts */
@@ -55,30 +55,27 @@ function monitorAdvice(address, facts) {
 function explain(chain, facts) {
   const [monitored] = chain;
   const [previous, last] = chain.slice(-2);
-  const promote = `REPLICAOF NO ONE and CONFIG REWRITE on ${monitored.address}`;
 
   if (chain.slice(0, -1).some((node) => isSameProcess(node, last))) {
-    return {
-      cause: `of ${chain.length === 2 ? 'itself' : `${monitored.follows}, in a cycle`}, so there is no master`,
-      advice:
-        `Run ${resetCommand(facts)} on each Sentinel, ` +
-        `so that none lists a node under two addresses. Then run ${promote}.`
-    };
+    const cycle = chain.length === 2 ? 'itself' : `${monitored.follows}, in a cycle`;
+    return { cause: `of ${cycle}, so there is no master`, advice: PROCEDURE };
   }
 
   if (last.role !== 'master' && previous.link !== 'up') {
     return {
       cause: `of ${monitored.follows}, and doctor cannot reach a master at ${last.address}`,
-      advice:
-        `If ${last.address} has stopped, do not start it yet: it would load older data, and ${monitored.address} would copy that. ` +
-        `Run ${promote}, and let ${last.address} return only as its replica. ` +
-        'If it is running, check the network, and run doctor again.'
+      advice: `${PROCEDURE} If ${last.address} is running, check the network instead, and run doctor again.`
     };
   }
 
+  const caution = hasCandidate(facts.sentinels)
+    ? 'The Sentinels may promote another node within a minute, so run doctor again before you repair this. '
+    : '';
   return {
     cause: `of the real master ${last.address}`,
-    advice: `${monitorAdvice(last.address, facts)} Do not let configuration management write sentinel.conf again.`
+    advice:
+      `${caution}${monitorAdvice(last.address, facts)} Do not let configuration management write sentinel.conf again. ` +
+      `If another node may have newer data than ${last.address}, follow ${RECOVERY_PAGE} instead.`
   };
 }
 
@@ -88,21 +85,10 @@ function explain(chain, facts) {
  */
 function checkMonitoredReplica(facts) {
   if (!isMasterAReplica(facts)) return [];
-  const { nodes, upstream = [], sentinels } = facts;
+  const { nodes, upstream = [] } = facts;
   const { cause, advice } = explain([nodes[0], ...upstream], facts);
-  const caution = hasCandidate(sentinels)
-    ? 'The Sentinels may promote another node within a minute, so run doctor again before you repair this. '
-    : '';
-  return [
-    about(
-      nodes[0].address,
-      appFailure(
-        'master-is-replica',
-        `the Sentinels report ${nodes[0].address} as the master, but it is a replica ${cause}`,
-        caution + advice
-      )
-    )
-  ];
+  const text = `the Sentinels report ${nodes[0].address} as the master, but it is a replica ${cause}`;
+  return [about(nodes[0].address, appFailure('master-is-replica', text, advice))];
 }
 
 module.exports = { checkMonitoredReplica, isMasterAReplica };

@@ -43,6 +43,7 @@ function unreachable(node, facts, isSuccessor) {
   const { configuration, sentinels, speaksTls } = facts;
   const isTlsFailure = hasTlsFailure(facts, address);
   const isUp = isReachedBySentinels(sentinels, address);
+  const isMasterStopped = stoppedMaster(facts) !== undefined;
 
   const { host, port } = fromText(reach.dropped?.to ?? address);
   const advice = connectionAdvice(reach, {
@@ -50,8 +51,8 @@ function unreachable(node, facts, isSuccessor) {
     isHostReached: isUp && sentinels.some((one) => one.reach.ok && fromText(one.address).host === host),
     configuration,
     isSentinel: false,
-    isMaster: expected === 'master' && sentinels.some(({ names, master }) => names && master?.replicas !== 0),
-    isMasterStopped: stoppedMaster(facts) !== undefined,
+    isMaster: expected === 'master',
+    isMasterStopped,
     speaksTls: speaksTls.includes(address),
     isTlsFailure,
     announcedBy: isUp ? 'replica-announce-ip' : undefined
@@ -71,7 +72,10 @@ function unreachable(node, facts, isSuccessor) {
   if (expected === 'replica')
     return consequenceIf(isTlsFailure, unreachableReplica(node, facts, { text, advice, isSuccessor }));
   const isReplaced =
-    UNREACHABLE_CODE.test(reach.code ?? '') && isFailoverNear(sentinels) && !whyNoFailover(facts);
+    !isMasterStopped &&
+    UNREACHABLE_CODE.test(reach.code ?? '') &&
+    isFailoverNear(sentinels) &&
+    !whyNoFailover(facts);
   return consequenceIf(
     isTlsFailure,
     appFailure('node-unreachable', text, isReplaced ? `${FAILOVER_NEAR} ${advice}` : advice)
@@ -305,7 +309,7 @@ function checkReplication(master, facts) {
 
   if (minReplicas !== undefined) {
     const finding = checkMinReplicas(minReplicas, replicas.filter(({ state }) => state === 'online').length);
-    findings.push(consequenceIf(Boolean(write?.startsWith('NOREPLICAS')), finding));
+    findings.push(about(master.address, consequenceIf(Boolean(write?.startsWith('NOREPLICAS')), finding)));
   }
   return findings;
 }

@@ -3,11 +3,17 @@
 const { aboutEach, appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
 const { counted } = require('../terminal/text');
 const { isSentinel, majorityOf, majorityText } = require('./majority');
-const { areAllUnreachable, isLost, isReachedBySentinels, signsOfFailover } = require('../facts/server-state');
+const {
+  areAllUnreachable,
+  isHung,
+  isLost,
+  isReachedBySentinels,
+  signsOfFailover
+} = require('../facts/server-state');
 const { resetAdvice, connectionAdvice, connectionErrorText, rounded } = require('./connection-errors');
+const { RECOVERY_PAGE } = require('./commands');
 const { failoverOutlook } = require('./failover-outlook');
 const { isMasterAReplica } = require('./monitored-replica');
-const { stoppedMaster } = require('./stopped-master');
 const { hasTlsFailure } = require('./tls');
 
 /** @typedef {import('../facts/types').Facts} Facts */
@@ -66,7 +72,7 @@ function unreachable({ address, configured, reach, unknownToOthers }, facts, has
     isHostReached: configured && isUp,
     configuration,
     isSentinel: true,
-    isMasterStopped: stoppedMaster(facts) !== undefined,
+    isMasterStopped: areAllUnreachable(sentinels),
     speaksTls: speaksTls.includes(address),
     isTlsFailure,
     announcedBy: !configured && isUp ? 'sentinel announce-ip' : undefined
@@ -170,13 +176,15 @@ function checkHealth({ address, repeated, tilt, reach, rtt = 0, names, peers = [
 
   const lost = peers.filter(isLost);
   if (lost.length > 0) {
+    const isAnyHung = lost.some((peer) => isHung(sentinels.find((one) => one.address === peer.address)));
+    const step = isAnyHung ? 'Check the hung Sentinel' : 'Start that Sentinel';
     findings.push(
       consequenceIf(
         lost.every((peer) => isLostHere(peer, sentinels)),
         warning(
           'sentinel-misses-peers',
           `Sentinel ${address} cannot reach ${lost.map((peer) => peer.address).join(', ')}`,
-          `Start that Sentinel, or check the firewall between the two. ${resetAdvice(sentinels)}`
+          `${step}, or check the firewall between the two. ${resetAdvice(sentinels)}`
         )
       )
     );
@@ -237,22 +245,25 @@ function checkGroup({ sentinels, configuration, nodes: [master] }) {
     const text =
       'no Sentinel is reachable, so no failover is possible and no app can start ' +
       `(${address}: ${connectionErrorText(address, reach, [])})`;
+    const start = sentinels.every(isHung)
+      ? 'They accept connections, so they may be hung.'
+      : 'If they are stopped and the master is running, start the Sentinels.';
     const advice =
-      'Start the Sentinels, or correct their addresses or the firewall. Do not restart an app until then.';
-    return [
-      master
-        ? failoverFailure(
-            'no-sentinel',
-            `${text}. Running apps continue to use the master ${master.address}`,
-            advice
-          )
-        : appFailure(
-            'no-sentinel',
-            `${text}. Running apps work as long as their master does, but doctor could not find that master`,
-            `${advice} If the master has stopped while a replica kept running, ` +
-              'leave it stopped until that replica is promoted, because it would load older data.'
-          )
-    ];
+      `Check the Sentinels' addresses and the firewall. ${start} ` +
+      `If the master has stopped, start nothing yet, and follow ${RECOVERY_PAGE} instead. ` +
+      'Do not restart an app until a Sentinel replies.';
+    const finding = master
+      ? failoverFailure(
+          'no-sentinel',
+          `${text}. Running apps continue to use the master ${master.address}`,
+          advice
+        )
+      : appFailure(
+          'no-sentinel',
+          `${text}. Running apps work as long as their master does, but doctor could not find that master`,
+          advice
+        );
+    return [{ ...finding, isFirst: true }];
   }
 
   if (sentinels.length === 0 || sentinels.some(({ names }) => names)) return [];

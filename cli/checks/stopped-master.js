@@ -1,76 +1,128 @@
 'use strict';
 
-// Tells from the facts whether the master has stopped, and which replicas may have its last writes.
+// Tells from the facts whether the master has stopped, and whether a promotion would keep its writes.
 
-const { UNREACHABLE_CODE, isAvailable, isLost, isReachedBySentinels } = require('../facts/server-state');
+const { isIP } = require('node:net');
+const { fromText } = require('../shared/address');
+const {
+  UNREACHABLE_CODE,
+  isAvailable,
+  isLost,
+  isReachedBySentinels,
+  lacksInfo
+} = require('../facts/server-state');
 
-/** @import { Facts, NodeFacts, ReplicaFacts } from '../facts/types' */
+/** @import { DataPosition, Facts, NodeFacts, ReplicaFacts, SentinelFacts } from '../facts/types' */
+/** @typedef {Partial<NodeFacts> & {priority: number, view: ReplicaFacts}} Choice */
 
-/**
- * @typedef {object} StoppedMaster
- * @property {string} address
- * @property {NodeFacts[]} current the replicas that have kept running
- * @property {NodeFacts[]} outdated the replicas that are down, or have had no link since they started
- * @property {boolean} hasUnlisted whether it may have replicas that the Sentinels do not list
- */
-
-/** For a replica that has had no link since its start, Redis 6.2 reports the time since 1970 instead of -1. */
-const NEVER_LINKED_MS = 1e12;
-
-/** @param {NodeFacts} node */
-const isSilent = ({ reach }) => UNREACHABLE_CODE.test(reach.code ?? '');
-
-/** @param {ReplicaFacts} view */
-const hasNeverLinked = ({ linkDownFor = 0 }) => linkDownFor < 0 || linkDownFor > NEVER_LINKED_MS;
-
-/**
- * @param {NodeFacts} replica
- * @param {Facts} facts
- */
-function isOutdated(replica, { sentinels }) {
-  const views = sentinels.flatMap(({ replicas = [] }) =>
-    replicas.filter((one) => one.address === replica.address)
-  );
-  if (isSilent(replica)) return !views.every(isAvailable);
-  return replica.link === 'down' && views.some(hasNeverLinked);
-}
+/** A Sentinel selects a replica whose link broke at most this multiple of down-after-milliseconds before `s_down`. */
+const LINK_DOWN_FACTOR = 10;
+/** A replica counts whole seconds, with a clock that it reads ten times a second. */
+const LINK_TIME_ERROR_MS = 1200;
 
 /**
  * The Sentinels flag a master only after down-after-milliseconds, so this does not wait for them.
- * @param {NodeFacts} master
  * @param {Facts} facts
+ * @returns {NodeFacts | undefined} the Sentinels' master, if it has stopped or hangs
  */
-function hasStopped(master, { sentinels, nodes }) {
-  if (master.reach.ok || master.loading) return false;
-  // A proxy in front of a stopped master, such as Docker's, accepts connections and closes them.
-  if (!isSilent(master)) {
-    const isFlagged = sentinels.some((sentinel) => sentinel.master && isLost(sentinel.master));
-    return isFlagged && /^(?:ECONNRESET|EPIPE)$/.test(master.reach.code ?? '');
-  }
+function stoppedMaster({ sentinels, nodes }) {
+  const master = nodes.find(({ expected }) => expected === 'master');
+  if (!master || master.reach.ok || master.loading) return undefined;
+  const { code = '' } = master.reach;
 
   const links = nodes.flatMap(({ link }) => link ?? []);
-  return !isReachedBySentinels(sentinels, master.address) || (links.length > 0 && !links.includes('up'));
+  const isMissed =
+    !isReachedBySentinels(sentinels, master.address) || (links.length > 0 && !links.includes('up'));
+  if (UNREACHABLE_CODE.test(code)) return isMissed ? master : undefined;
+
+  // A proxy in front of a stopped master, such as Docker's, accepts connections and closes them.
+  const isFlagged = sentinels.some((sentinel) => sentinel.master && isLost(sentinel.master));
+  return isFlagged && /^(?:ECONNRESET|EPIPE)$/.test(code) ? master : undefined;
 }
 
 /**
- * @param {Facts} facts
- * @returns {StoppedMaster | undefined} undefined unless the Sentinels' master has stopped, and may have a replica
+ * Applies the rules of `sentinelSelectSlave`. A Sentinel reads the priorities again before it selects.
+ * @param {SentinelFacts} sentinel
+ * @param {NodeFacts[]} nodes
+ * @returns {Choice | undefined} the replica that this Sentinel would promote
  */
-function stoppedMaster(facts) {
-  const { nodes, sentinels } = facts;
-  const master = nodes.find(({ expected }) => expected === 'master');
-  if (!master || !hasStopped(master, facts)) return undefined;
-
-  const replicas = nodes.filter((node) => node !== master);
-  const counts = sentinels.flatMap(
-    (sentinel) => sentinel.master?.replicas ?? sentinel.replicas?.length ?? []
-  );
-  const hasUnlisted = counts.length === 0 || Math.max(...counts) > replicas.length;
-  if (replicas.length === 0 && !hasUnlisted) return undefined;
-
-  const outdated = replicas.filter((replica) => isOutdated(replica, facts));
-  const current = replicas.filter((replica) => !outdated.includes(replica));
-  return { address: master.address, current, outdated, hasUnlisted };
+function choiceOf({ master, replicas = [] }, nodes) {
+  const maxLinkDown = master ? (master.flaggedFor ?? 0) + LINK_DOWN_FACTOR * master.downAfter : Infinity;
+  return replicas
+    .filter((view) => isAvailable(view) && !lacksInfo(view) && (view.linkDownFor ?? 0) <= maxLinkDown)
+    .map((view) => {
+      const node = nodes.find(({ address }) => address === view.address);
+      return { ...node, view, priority: node?.priority ?? view.priority };
+    })
+    .filter(({ priority }) => priority > 0)
+    .sort((a, b) => a.priority - b.priority || (b.offset ?? 0) - (a.offset ?? 0))[0];
 }
 
-module.exports = { stoppedMaster };
+/**
+ * @param {Choice} replica
+ * @param {Facts} facts
+ * @returns {boolean} whether it is set to replicate from the master, which it may know by another name
+ */
+function followsMaster({ role, follows }, { nodes: [master, ...others] }) {
+  if (!follows || follows === master.address) return role !== 'master';
+  const [one, other] = [follows, master.address].map(fromText);
+  const mayBeAlias = one.port === other.port && !(isIP(one.host) && isIP(other.host));
+  return mayBeAlias && !others.some(({ address }) => address === follows);
+}
+
+/**
+ * @param {Choice} replica
+ * @param {Facts} facts
+ * @returns {boolean} whether it had its link when the master last replied to a Sentinel
+ */
+function hasKeptLink({ link, secondsWithoutLink, offsetReadAt = 0, view }, { sentinels, nodes }) {
+  if (link === 'up') return true;
+  // If the replica has had no link since its start, this is negative, or in Redis 6.2 the time since 1970.
+  const downFor = secondsWithoutLink === undefined ? (view.linkDownFor ?? -1) : secondsWithoutLink * 1000;
+  const silences = sentinels.flatMap(({ names, master }) =>
+    names === nodes[0].address && master && !master.hasNeverReplied
+      ? master.silence + Math.max(0, offsetReadAt - (master.readAt ?? offsetReadAt))
+      : []
+  );
+  return downFor >= 0 && silences.length > 0 && downFor <= Math.min(...silences) + LINK_TIME_ERROR_MS;
+}
+
+/**
+ * @param {Choice} replica
+ * @param {DataPosition} other a node without replicated data reports the offset 0 or 1
+ * @returns {boolean} whether the other node has writes that the replica lacks
+ */
+function lacksWritesOf(
+  { replicationId, offset, previousHistory },
+  { replicationId: id, offset: wanted = 0 }
+) {
+  if (offset === undefined || wanted <= 1) return false;
+  if (id === replicationId) return wanted > offset;
+  return !previousHistory || id !== previousHistory.id || wanted > previousHistory.offset;
+}
+
+/**
+ * @param {Facts} facts with a stopped master
+ * @returns {SentinelFacts[]} the Sentinels that can promote a replica with the master's writes. There are none if any
+ *   Sentinel might promote another replica
+ */
+function safeLeaders(facts) {
+  const { nodes, sentinels } = facts;
+  const monitoring = sentinels.filter(({ names }) => names === nodes[0].address);
+  if (monitoring.some(({ master, replicas = [] }) => (master?.replicas ?? 0) > replicas.length)) return [];
+
+  const lastSeen = monitoring.flatMap(({ lastSeen = [] }) => lastSeen);
+  const positions = [...nodes, ...lastSeen.filter((one) => !nodes.some(({ runId }) => runId === one.runId))];
+  const isCurrent = (/** @type {Choice} */ replica) =>
+    !replica.loading &&
+    followsMaster(replica, facts) &&
+    hasKeptLink(replica, facts) &&
+    !positions.some((other) => lacksWritesOf(replica, other));
+
+  const choices = monitoring.map((sentinel) => choiceOf(sentinel, nodes));
+  return choices.every((choice) => !choice || isCurrent(choice))
+    ? monitoring.filter((_, i) => choices[i])
+    : [];
+}
+
+module.exports = { safeLeaders, stoppedMaster };

@@ -28,6 +28,8 @@ export interface Finding {
   advisory?: boolean;
   /** The apps would survive a failover despite this failure, but a node could not follow the new master. */
   afterwards?: boolean;
+  /** The report begins with this finding, because its advice comes before all other. `--json` leaves this out. */
+  isFirst?: boolean;
   /** The addresses of the servers that have this problem, beginning with the main one. `--json` leaves this out. */
   servers?: string[];
 }

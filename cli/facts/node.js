@@ -75,6 +75,7 @@ function factsOfInfo(info) {
         ? { id: info.master_replid2, offset: Number(info.second_repl_offset) - 1 }
         : undefined,
     link: info.master_link_status,
+    secondsWithoutLink: toNumber(info.master_link_down_since_seconds),
     priority: toNumber(info.slave_priority),
     offset: toNumber(info.slave_repl_offset ?? info.master_repl_offset),
     replicas: info.role === 'master' ? replicasIn(info) : undefined,

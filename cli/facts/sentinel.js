@@ -13,6 +13,7 @@ const {
 } = require('../connection/replies');
 const { ask, dial, roundTrip, sentinelAccess } = require('../connection/dial');
 const { until } = require('../shared/until');
+const { isResponding } = require('./server-state');
 
 /** @typedef {import('./types').SentinelFacts} SentinelFacts */
 
@@ -53,7 +54,29 @@ function masterFacts(reply, replicas) {
   };
 
   if (Object.values(numbers).some(Number.isNaN)) return undefined;
-  return { flags: flagsOf(master), ...numbers };
+  return {
+    flags: flagsOf(master),
+    ...numbers,
+    flaggedFor: Number(master['s-down-time'] ?? 0),
+    hasNeverReplied: master.runid === '',
+    readAt: performance.now()
+  };
+}
+
+/**
+ * A Sentinel keeps each node's last reply to INFO, which is all that doctor can learn about a stopped node's data.
+ * @param {any} client
+ * @param {string} name
+ * @returns {Promise<SentinelFacts['lastSeen']>}
+ */
+async function lastSeenPositions(client, name) {
+  const entries = (await ask(client, [], 'sentinel', 'info-cache', name))?.[1];
+  if (!Array.isArray(entries)) return undefined;
+  return entries.map((entry) => {
+    const info = parseInfo(entry?.[1]);
+    const offset = Number(info.slave_repl_offset ?? info.master_repl_offset ?? 0);
+    return { runId: info.run_id, replicationId: info.master_replid, offset };
+  });
 }
 
 /** @param {unknown} reply of get-master-addr-by-name */
@@ -195,6 +218,8 @@ async function examine(client, name) {
   const masters =
     group.names === null ? instancesIn(await ask(client, denied, 'sentinel', 'masters')) : undefined;
   const otherNames = masters?.map((master) => master.name);
+  const lastSeen =
+    group.master && !isResponding(group.master) ? await lastSeenPositions(client, name) : undefined;
 
   // This comes last, because a subscribed connection accepts no other commands.
   const subscribed = await maySubscribe(client);
@@ -208,6 +233,7 @@ async function examine(client, name) {
     ...info,
     quorumCheck: check,
     otherNames,
+    lastSeen,
     denied
   };
 }

@@ -133,6 +133,14 @@ function writeErrorCode({ write, isWriteUnanswered }) {
 }
 
 /**
+ * A port that expects plain text may also leave a TLS handshake unanswered, so that needs further evidence.
+ * @param {{reach: import('../connection/types').Reach} | undefined} server
+ * @returns {boolean} whether it accepts connections, but does not reply
+ */
+const isHung = (server) =>
+  server?.reach.code === 'ETIMEDOUT' && /^(?:login|tls)$/.test(server.reach.failedStep ?? '');
+
+/**
  * @param {SentinelFacts[]} sentinels
  * @returns {boolean} whether no Sentinel replies, not even with an error
  */
@@ -146,6 +154,7 @@ module.exports = {
   hasCandidate,
   isAvailable,
   isCluster,
+  isHung,
   isNearMaxClients,
   isFailoverInProgress,
   isFailoverNear,

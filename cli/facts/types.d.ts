@@ -35,7 +35,15 @@ export interface SentinelFacts {
     failoverTimeout: number;
     replicas: number;
     otherSentinels: number;
+    /** How long the master has had the flag `s_down`. */
+    flaggedFor?: number;
+    /** The master has not replied since this Sentinel started or was reset. */
+    hasNeverReplied?: boolean;
+    /** The value of `performance.now()` after these fields were read. */
+    readAt?: number;
   };
+  /** What each node last reported to this Sentinel. Collected only while the master does not reply. */
+  lastSeen?: DataPosition[];
   peers?: PeerFacts[];
   replicas?: ReplicaFacts[];
   /** SENTINEL CKQUORUM. */
@@ -47,6 +55,9 @@ export interface SentinelFacts {
   /** Commands that the ACL denied. */
   denied: string[];
 }
+
+/** How far a node has come in which history of writes. */
+export type DataPosition = Pick<NodeFacts, 'runId' | 'replicationId' | 'offset'>;
 
 /** What a Sentinel reports about a master, a replica or another Sentinel. */
 export interface MonitoredInstance {
@@ -118,6 +129,8 @@ export interface NodeFacts {
   /** The master of a replica. */
   follows?: string;
   link?: string;
+  /** `master_link_down_since_seconds`. */
+  secondsWithoutLink?: number;
   version?: string;
   flavour?: string;
   user?: string;

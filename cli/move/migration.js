@@ -16,7 +16,7 @@ const {
   isPlainApp,
   whoIs
 } = require('../facts/migration-progress');
-const { oldRedisAdvice } = require('../checks/start-order');
+const { oldRedisAdvice } = require('../checks/missing-master');
 const { SWAP_FIRST } = require('../checks/swap-first');
 const { until } = require('../shared/until');
 const { say } = require('../terminal/say');

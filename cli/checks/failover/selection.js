@@ -5,7 +5,7 @@
 
 const { about, advisory, consequenceIf, failoverFailure, ok, warning } = require('../finding');
 const { counted } = require('../../terminal/text');
-const { isAvailable, isLost, lacksInfo } = require('../../facts/server-state');
+const { isAvailable, isHung, isLost, lacksInfo } = require('../../facts/server-state');
 const { resetAdvice } = require('../connection-errors');
 const { DEMOTION_ADVICE } = require('../failover-outlook');
 const { failsWithMaster, isForeign, isUnfit } = require('./topology');
@@ -103,6 +103,11 @@ function obstacleOf(replica, { master }, scene) {
         'and the firewall between the servers.'
     );
   }
+  if (!isAvailable(replica) && isHung(node))
+    return because(
+      'is hung',
+      'Its process accepts connections, but does not reply. Check its load, log and disk.'
+    );
   if (!isAvailable(replica))
     return because('is down', `Start the replica. ${resetAdvice(scene.facts.sentinels)}`);
   if (lacksInfo(replica)) {

@@ -4,10 +4,16 @@
 const INTERNAL_FIELDS = new Set([
   'endsOnRejection',
   'failedStep',
+  'flaggedFor',
+  'hasNeverReplied',
+  'isFirst',
   'isOverdue',
   'isWriteUnanswered',
   'lacksBlacklistKey',
+  'lastSeen',
   'offsetReadAt',
+  'readAt',
+  'secondsWithoutLink',
   'servers',
   'tlsFault'
 ]);

@@ -25,11 +25,12 @@ const remoteness = (finding) =>
 
 /**
  * @param {Finding[]} findings
- * @returns {Finding[]} sorted by severity, and then by harm
+ * @returns {Finding[]} sorted by severity, and then by harm, after a finding that must come first
  */
 const worstFirst = (findings) =>
   findings.toSorted(
     (a, b) =>
+      Number(b.isFirst ?? false) - Number(a.isFirst ?? false) ||
       SEVERITIES.indexOf(severityOf(a)) - SEVERITIES.indexOf(severityOf(b)) ||
       HARMS.indexOf(harmOf(a)) - HARMS.indexOf(harmOf(b)) ||
       remoteness(a) - remoteness(b)

@@ -3,7 +3,6 @@
 // Each finding has complete advice, as programs that read the JSON need. The text report prints it only once.
 
 const { ADVICE_BY_CODE, REFUSED_WITHOUT_START, resetAdvice } = require('../../checks/connection-errors');
-const { startOrderAdvice } = require('../../checks/start-order');
 
 /** @typedef {import('../../checks/types').Finding} Finding */
 
@@ -33,8 +32,6 @@ function sayOnce(findings, passage, replacement) {
  */
 function withoutRepeatedAdvice(findings, facts) {
   let shortened = sayOnce(findings, ` ${resetAdvice(facts.sentinels)}`, '');
-  const startOrder = startOrderAdvice(facts);
-  if (startOrder) shortened = sayOnce(shortened, startOrder, 'First follow the steps for the master above.');
   for (const advice of [...Object.values(ADVICE_BY_CODE), REFUSED_WITHOUT_START])
     shortened = sayOnce(shortened, advice, 'See the advice for the same error above.');
   return shortened;

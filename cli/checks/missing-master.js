@@ -1,0 +1,102 @@
+'use strict';
+
+// The one place that decides what an operator does while there is no master. Doctor sees neither the disk of a stopped
+// node nor the memory of a hung one. So it advises a promotion only if that is safe, and otherwise the procedure.
+
+const { DOCS } = require('../shared/docs');
+const { isFailoverInProgress, isFailoverNear } = require('../facts/server-state');
+const { PROCEDURE, nameArgument } = require('./commands');
+const { FAILOVER_NEAR } = require('./failover-outlook');
+const { harmOf, kindOf } = require('./finding');
+const { majorityOf } = require('./majority');
+const { safeLeaders, stoppedMaster } = require('./stopped-master');
+
+/** @import { Facts } from '../facts/types' */
+/** @import { Finding, FindingId } from './types' */
+
+const REASON = 'it would load older data from its disk, and the replicas would copy that data';
+const LEAVE_STOPPED = `Do not start or restart the master until a replica is promoted: ${REASON}.`;
+const LOSS = 'The writes of the last seconds can be lost.';
+const IF_ALONE =
+  'The Sentinels may have forgotten its replicas. If it has never had one, it is safe to start.';
+const POSTPONED = 'Leave this as it is, and follow the advice for the master. Run doctor again after that.';
+
+/**
+ * @param {string} replica the address of a new node
+ * @returns {string} the advice for an old Redis that has stopped while failovers are off
+ */
+const oldRedisAdvice = (replica) =>
+  `Do not start the old Redis yet, unless it saved its data at a clean shutdown: ${REASON}. ` +
+  "First copy the old Redis' data folder to a safe place, and end its process if it is hung. " +
+  `Then run SAVE on ${replica}, and replace the stopped server's dump.rdb with that file. ` +
+  'Redis loads it only with appendonly no. ' +
+  'Start it again after that, for example with sudo systemctl enable --now redis-server on its host.';
+
+/**
+ * @param {Facts} facts with a stopped master
+ * @param {(...ids: FindingId[]) => boolean} fails whether one of these findings is a failure
+ * @returns {string}
+ */
+function decide(facts, fails) {
+  const { nodes, sentinels, client } = facts;
+  const [{ address }] = nodes;
+
+  // During a migration, the apps with the old variables would not follow a failover.
+  const copies = nodes.filter(({ migratesFrom }) => migratesFrom === address);
+  if (copies.length > 0 && !copies.some(({ priority }) => priority)) return oldRedisAdvice(copies[0].address);
+
+  const wait = `${LEAVE_STOPPED} Wait until the Sentinels have promoted a running replica. ${LOSS}`;
+
+  // The client connects last, so it may have found a master that was promoted after doctor asked the Sentinels.
+  const isUnderWay = isFailoverInProgress(sentinels);
+  const promoted = nodes.find(({ expected, role }) => expected === 'replica' && role === 'master');
+  if (promoted && (isUnderWay || client?.node === promoted.address)) return `${wait} ${FAILOVER_NEAR}`;
+
+  const leaders = fails('promotion-impossible', 'node-listed-twice') ? [] : safeLeaders(facts);
+  if (leaders.length === 0) return nodes.length > 1 ? PROCEDURE : `${PROCEDURE} ${IF_ALONE}`;
+
+  const canElect = leaders.length >= majorityOf(sentinels).needed && !fails('votes-denied', 'quorum-check');
+  if (canElect || isUnderWay) return isFailoverNear(sentinels) ? `${wait} ${FAILOVER_NEAR}` : wait;
+  return (
+    `${LEAVE_STOPPED} If the master is really down, and not just cut off from this machine, ` +
+    'first promote the running replica: run ./servers.sh install in the folder that setup wrote, ' +
+    `or run SENTINEL FAILOVER ${nameArgument(facts)} on Sentinel ${leaders[0].address} as an operator ` +
+    `(${DOCS}/operations.md#log-in-with-redis-cli). If the reply is NOGOODSLAVE, repeat the command every few seconds. ${LOSS}`
+  );
+}
+
+/**
+ * @param {Finding} finding
+ * @returns {boolean} whether its advice may start a server or change its role, and so decide which data is kept
+ */
+const mayChangeServers = (finding) =>
+  finding.level !== 'ok' &&
+  ['sentinels', 'failover', 'nodes'].includes(finding.topic) &&
+  !finding.id.endsWith('-refuses-credentials') &&
+  kindOf(finding) !== 'design' &&
+  harmOf(finding) !== 'tuning';
+
+/**
+ * Puts the finding about a missing master first, and postpones the advice that could interfere with it.
+ * @param {Facts} facts
+ * @param {Finding[]} findings
+ * @returns {Finding[]}
+ */
+function withMissingMaster(facts, findings) {
+  const find = (/** @type {FindingId[]} */ ...ids) =>
+    findings.find(({ id, level }) => level === 'failure' && ids.includes(id));
+  const unreachable = stoppedMaster(facts) && find('node-unreachable');
+  const cause = find('old-redis-down', 'master-is-replica') ?? unreachable;
+  if (!cause) return findings;
+
+  const decision = unreachable && decide(facts, (...ids) => find(...ids) !== undefined);
+  /** @type {(finding: Finding) => Finding} */
+  const advised = (finding) => {
+    if (finding === unreachable) return { ...finding, advice: `${decision} ${finding.advice}` };
+    return finding !== cause && mayChangeServers(finding) ? { ...finding, advice: POSTPONED } : finding;
+  };
+  const { consequence, ...first } = advised(cause);
+  return [{ ...first, isFirst: true }, ...findings.filter((one) => one !== cause).map(advised)];
+}
+
+module.exports = { oldRedisAdvice, withMissingMaster };
