@@ -228,6 +228,7 @@ jobs:
           - npm run order
           - npm run combinations
           - npm run verdicts
+          - npm run recovery
           - npm run soak -- --minutes 10
           - npm run leaks
           - npm run panics

@@ -73,6 +73,7 @@ apt-get*redis-server | apt-get*redis-server=older*) ln -sfn /opt/older /run/inst
 apt-cache*) echo "  Candidate: 5:$(cat /run/candidate 2>/dev/null || /opt/older/bin/redis-server --version | sed 's/.* v=\([^ ]*\).*/\1/')-1" ;;
 dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)")" ;;
 'systemctl enable --now '*.timer) test -f "/etc/systemd/system/$name" -a -f "/etc/systemd/system/${name%.timer}.service" ;;
+'systemctl start redis-node' | 'systemctl start redis-watch') start_unit ;;
 'systemctl start'*) run_once "$name" ;;
 'journalctl --unit'*) [ ! -f "/run/$2.log" ] || cat "/run/$2.log" ;;
 'systemctl enable --quiet --now'* | 'systemctl enable --now'*) start_unit ;;
