@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { redisFor } = require('../support/fixtures');
+const { proxiesFor, redisFor } = require('../support/fixtures');
 const { ours, rdh } = require('../support/implementations');
 const { pollUntil } = require('../support/poll-until');
 const { RecordingLogger } = require('../support/recording-logger');
@@ -111,3 +111,21 @@ for (const [title, refuseWrites] of Object.entries({
     assert.deepEqual([await read(), refusedCleanUps()], [[[], []], 8]);
   });
 }
+
+it('after a refused clean-up, the next writes are sent together', async (t) => {
+  const server = await redisFor(t);
+  const { proxies } = await proxiesFor(t, [server]);
+  const logger = new RecordingLogger();
+  const { client, incrKey, listCalls } = ours({ host: server.host, port: proxies[0].port }, logger);
+  t.after(() => client.disconnect());
+  await client.zadd('active-call-sids', 1, 'call:a:ended');
+  await server.cli('CONFIG', 'SET', 'min-replicas-to-write', 1);
+  await listCalls('a');
+  await pollUntil(() => logger.lines.info.some(([line]) => line.err?.code === 'NOREPLICAS'));
+  await server.cli('CONFIG', 'SET', 'min-replicas-to-write', 0);
+
+  // A client that still expects refusals would wait for the reply to the first write.
+  proxies[0].rewriteReply = () => Buffer.alloc(0);
+  for (let n = 0; n < 3; n++) incrKey('n');
+  await pollUntil(async () => (await server.cli('GET', 'n')) === '3', { timeout: 8000 });
+});

@@ -147,6 +147,17 @@ impl RefusedRequests {
         now: Millis,
         tape: &mut Tape,
     ) {
+        // A clean-up is not retried, so no later write would show that the refusal is over. It is not remembered.
+        if request.flags.contains(Flags::OPTIONAL) {
+            if let Some(outstanding) = &mut self.outstanding {
+                outstanding.last_in_flight.take_if(|last| *last == request.sequence);
+            }
+            if !request.flags.contains(Flags::EXPIRED) {
+                queue.fail(request, &Failure::Refusal((*error).into()), tape);
+            }
+            return;
+        }
+
         // After a conflict, the caller repeats a watched transaction, and no deadline ends that loop. So any refusal of
         // one counts as a refusal of writes, whose duration is measured.
         let is_watched = request.flags.contains(Flags::WATCHED);
@@ -162,10 +173,6 @@ impl RefusedRequests {
 
         if request.flags.contains(Flags::EXPIRED) {
             return;
-        }
-
-        if request.flags.contains(Flags::OPTIONAL) {
-            return queue.fail(request, &Failure::Refusal((*error).into()), tape);
         }
 
         // The server has dropped the WATCH together with the transaction, so only the caller can retry that.

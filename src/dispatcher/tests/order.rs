@@ -202,6 +202,21 @@ fn an_optional_write_is_tried_at_once_and_never_waits_for_a_refusal_to_end() {
 }
 
 #[test]
+fn a_refused_optional_write_holds_no_later_write_and_delays_no_retry() {
+    let clean_up = ("zrem k m", SET | Flags::OPTIONAL);
+    let mut harness = Harness::standalone();
+    harness.submit(&[clean_up]);
+    assert_eq!(harness.sent(), "zrem k m");
+    harness.reply(REFUSED);
+    harness.submit(&[("set a v", SET), ("set b v", SET), clean_up]);
+    assert_eq!(harness.sent(), "set a v; set b v; zrem k m");
+
+    harness.reply(&REFUSED.repeat(3));
+    harness.tick(200);
+    assert_eq!(harness.sent(), "set a v");
+}
+
+#[test]
 fn after_two_seconds_the_write_gets_the_refusal_and_the_read_goes_ahead() {
     for read in [("get second", READ), ("dbsize", KEYS)] {
         let mut harness = refused();
