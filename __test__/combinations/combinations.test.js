@@ -57,7 +57,7 @@ describe('no set of features changes the result of a program', { concurrency: tr
 
   for (const [program, { rule, isSlow }] of Object.entries(PROGRAMS)) {
     it(`${program}: ${rule}`, { skip: isSlow && unlessLongRun }, async () => {
-      const failure = await findFailure(program, setsFor(program, CHOICE), pool.run);
+      const failure = await findFailure(program, setsFor(program, CHOICE), pool.run, CHOICE.seed);
       if (failure !== undefined) assert.fail(failure);
     });
   }

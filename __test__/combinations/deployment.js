@@ -38,7 +38,7 @@ async function deploymentWith(tls) {
 }
 
 /**
- * Provides an empty master behind a new proxy.
+ * Provides an empty master and a Sentinel, each behind a new proxy.
  * @param {TlsFiles | undefined} tls
  */
 async function openDeployment(tls) {
@@ -52,9 +52,16 @@ async function openDeployment(tls) {
     admin.command('FLUSHALL')
   ]);
   const proxy = await startProxy({ target: master });
+  const sentinelProxy = await startProxy({ target: deployment.sentinels[0] });
   const { host, port } = proxy;
   /** @type {Addresses} */
-  const addresses = { ...clientOptions, host, port, natMap: { [`${host}:${master.port}`]: { host, port } } };
+  const addresses = {
+    ...clientOptions,
+    host,
+    port,
+    sentinels: [{ host, port: sentinelProxy.port }],
+    natMap: { [`${host}:${master.port}`]: { host, port } }
+  };
 
   /** Ends with the proxy in front of the new master, for clients without Sentinels. The next run gets new servers. */
   async function failOver() {
@@ -68,13 +75,14 @@ async function openDeployment(tls) {
   }
 
   async function close() {
-    await Promise.all([admin.close(), replicaAdmin.close(), proxy.stop()]);
+    await Promise.all([admin.close(), replicaAdmin.close(), proxy.stop(), sentinelProxy.stop()]);
     if (deployments.get(Boolean(tls)) !== deployment) await deployment.stop();
   }
 
   return {
     addresses,
     proxy,
+    sentinelProxy,
     /** @type {import('./run').Server} */
     server: (...args) => admin.command(...args),
     /** @type {import('./run').Server} */

@@ -58,7 +58,7 @@ async function main() {
   const pool = await startPool(flags);
   const totals = { runs: 0, passed: 0, failed: 0, skipped: 0 };
   /** @type {import('./pool').Run} */
-  const run = (program, features) => pool.run(program, features).finally(() => totals.runs++);
+  const run = (...job) => pool.run(...job).finally(() => totals.runs++);
   const check = async (/** @type {string} */ program) => {
     const allowed = featuresFor(program, client);
     const isUnsupported = client === 'ioredis' && PROGRAMS[program].isOwn;
@@ -66,7 +66,7 @@ async function main() {
     const sets = seeds.flatMap((seed) =>
       given ? [given] : setsFor(program, { seed, size: size ?? SIZES[seed % SIZES.length], client })
     );
-    const failure = await findFailure(program, sets, run);
+    const failure = await findFailure(program, sets, run, seeds[0]);
     if (failure !== undefined) say(`${failure}\n`);
     return totals[failure === undefined ? 'passed' : 'failed']++;
   };

@@ -7,7 +7,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 
 /** @typedef {import('node:child_process').ChildProcess} Worker */
-/** @typedef {(program: string, features: string[]) => Promise<string | undefined>} Run resolves to the failure */
+/** @typedef {(program: string, features: string[], seed: number) => Promise<string | undefined>} Run resolves to the failure */
 
 /**
  * @param {Worker} worker
@@ -37,9 +37,9 @@ async function startPool({ parallel, client }) {
   const acquire = async () =>
     idle.length > 0 ? idle.pop() : new Promise((resolve) => waiting.push(resolve));
   return {
-    async run(program, features) {
+    async run(program, features, seed) {
       const worker = (await acquire()) ?? fork(`${__dirname}/worker.js`, { execArgv: [] });
-      const failure = await ask(worker, { program, features, client, tls: { ca, ...server } });
+      const failure = await ask(worker, { program, features, seed, client, tls: { ca, ...server } });
       // A worker ends after a failure, so that the next run is not affected.
       const next = failure === undefined ? worker : undefined;
       if (waiting.length > 0) waiting.shift()?.(next);

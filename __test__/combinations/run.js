@@ -4,6 +4,7 @@
 
 const assert = require('node:assert/strict');
 const path = require('node:path');
+const { seeded } = require('../../scripts/servers/seeded');
 const { asHandle } = require('../support/ioredis-handle');
 const { nextEvent } = require('../support/next-event');
 const { until } = require('./checks');
@@ -17,6 +18,7 @@ const { PROGRAMS } = require('./programs');
  * @typedef {object} Job
  * @property {string} program
  * @property {string[]} features
+ * @property {number} seed for a program that makes random choices
  * @property {string} [client] 'ioredis', or the folder of another build of this package
  * @property {import('../../scripts/servers/server-config').TlsFiles} tls
  */
@@ -35,6 +37,7 @@ const { PROGRAMS } = require('./programs');
  * @property {(actual: unknown, expected: unknown) => void} expect `stringNumbers` makes numbers equal to their text
  * @property {() => Promise<number>} countBlocked the number of clients that BLPOP has blocked
  * @property {(others?: number) => Promise<void>} untilBlocked resolves when there is one besides these
+ * @property {(bound: number) => number} random an integer below `bound`
  * @property {(file: string) => any} load requires a file of the package
  * @property {(cleanUp: () => unknown) => void} onEnd
  */
@@ -46,13 +49,15 @@ function withNumbersAsText(value) {
 }
 
 /**
- * The faults between the client and the master.
- * @param {ChaosProxy} proxy
+ * The faults between the client and the servers.
+ * @param {ChaosProxy} proxy in front of the master
+ * @param {ChaosProxy} sentinelProxy
  * @param {() => any} client
  */
-function networkOf(proxy, client) {
+function networkOf(proxy, sentinelProxy, client) {
   const network = {
     proxy,
+    sentinelProxy,
     /** @param {number} ms in each direction */
     delay: (ms) => proxy.setMode('delay', ms),
     /** The connections stay open, but nothing arrives. */
@@ -73,8 +78,17 @@ function networkOf(proxy, client) {
  */
 async function createContext(job, onEnd) {
   const tls = job.features.includes('tls') ? job.tls : undefined;
-  const { addresses, proxy, server, replica, replicaAddress, connectToMaster, failOver, close } =
-    await openDeployment(tls);
+  const {
+    addresses,
+    proxy,
+    sentinelProxy,
+    server,
+    replica,
+    replicaAddress,
+    connectToMaster,
+    failOver,
+    close
+  } = await openDeployment(tls);
   onEnd(close);
   const options = Object.assign(
     { host: addresses.host, port: addresses.port, reconnectDelayMax: 100 },
@@ -104,12 +118,13 @@ async function createContext(job, onEnd) {
     replicaAddress,
     connectToMaster,
     failOver,
-    network: networkOf(proxy, () => context.client),
+    network: networkOf(proxy, sentinelProxy, () => context.client),
     key: (name) => `${options.keyPrefix ?? ''}${name}`,
     expect: (actual, expected) => assert.deepEqual(comparable(actual), comparable(expected)),
     countBlocked: () => countBlocked(server),
     untilBlocked: (others = 0) =>
       until('a client is blocked', async () => (await countBlocked(server)) > others),
+    random: seeded(job.seed),
     load,
     onEnd
   };
@@ -156,8 +171,11 @@ async function createClient(context, options, names, log) {
 async function run(job, log) {
   /** @type {Array<() => unknown>} */
   const cleanUps = [];
-  const { context, options } = await createContext(job, (cleanUp) => cleanUps.unshift(cleanUp));
-  const features = Object.keys(FEATURES).filter((name) => job.features.includes(name));
+  const wanted = [...job.features, ...(PROGRAMS[job.program].needs ?? [])];
+  const features = Object.keys(FEATURES).filter((name) => wanted.includes(name));
+  const { context, options } = await createContext({ ...job, features }, (cleanUp) =>
+    cleanUps.unshift(cleanUp)
+  );
   log.push('servers started');
   await createClient(context, options, features, log);
   log.push('program');

@@ -92,24 +92,27 @@ async function reduce(failed, run) {
  * @param {string} program
  * @param {string[][]} sets
  * @param {import('./pool').Run} run
+ * @param {number} firstSeed of the program's random choices. Each further set gets the next seed
  * @returns {Promise<string | undefined>} the reduced failure, with the command that repeats it
  */
-async function findFailure(program, sets, run) {
-  const remaining = sets.values();
-  /** @type {Array<{features: string[], failure: string}>} */
+async function findFailure(program, sets, run, firstSeed) {
+  const remaining = sets.entries();
+  /** @type {Array<{features: string[], seed: number, failure: string}>} */
   const failed = [];
   const work = async () => {
-    for (const features of remaining) {
-      const failure = await run(program, features);
-      if (failure !== undefined) failed.push({ features, failure });
+    for (const [at, features] of remaining) {
+      const seed = firstSeed + at;
+      const failure = await run(program, features, seed);
+      if (failure !== undefined) failed.push({ features, seed, failure });
       if (failed.length > 0) return;
     }
   };
   await Promise.all(Array.from({ length: SETS_AT_ONCE }, work));
   if (failed.length === 0) return undefined;
   const [smallest] = failed.sort((one, other) => one.features.length - other.features.length);
-  const { features, failure } = await reduce(smallest, (set) => run(program, set));
-  return `npm run combinations -- --program ${program} --features ${features.join() || 'none'}\n${failure}`;
+  const { features, failure } = await reduce(smallest, (set) => run(program, set, smallest.seed));
+  const flags = `--program ${program} --features ${features.join() || 'none'} --first ${smallest.seed}`;
+  return `npm run combinations -- ${flags}\n${failure}`;
 }
 
 module.exports = { areCompatible, featuresFor, findFailure, reduce, setsFor };

@@ -12,7 +12,7 @@ const { hideSecrets } = require('../options/secrets');
 const { addIoredisMembers } = require('./api/ioredis-members');
 const { addCommandMethods } = require('./api/command-methods');
 const { Core } = require('./core');
-const { ClientHandle, coreOf, setState } = require('./handle');
+const { ClientHandle, coreOf, setState, stateOf } = require('./handle');
 const { nodeify, takeCallback, transformArguments } = require('./api/callbacks');
 const { Pipeline } = require('./pipelines/pipeline');
 const { send } = require('./handlers/routes');
@@ -110,7 +110,7 @@ class Redis extends ClientHandle {
   multi(commands, options = commands) {
     const multi = new Pipeline(this, true);
     if (options?.pipeline === false)
-      return coreOf(this).reportUnhandled(beginTransaction(coreOf(this), multi));
+      return coreOf(this).reportUnhandled(beginTransaction(stateOf(this), multi));
     return Array.isArray(commands) ? multi.addBatch(commands) : multi;
   }
 

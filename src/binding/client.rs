@@ -186,6 +186,12 @@ impl NativeClient {
         self.session.client.decide(id, is_unchanged)
     }
 
+    /// Holds all requests while the main connection has earlier ones, or releases them.
+    #[napi(catch_unwind)]
+    pub fn await_main(&self, awaits_main: bool) {
+        self.session.client.await_main(awaits_main);
+    }
+
     /// Returns everything that is ready; see [`Exchange::drain`].
     #[napi(catch_unwind)]
     pub fn drain<'env>(&self, env: &'env Env) -> Result<Option<Unknown<'env>>> {

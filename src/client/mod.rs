@@ -230,6 +230,13 @@ impl Client {
         is_emptied
     }
 
+    /// Holds or releases the requests of an auxiliary connection.
+    pub fn await_main(&self, awaits_main: bool) {
+        let mut dispatcher = self.dispatcher();
+        dispatcher.await_main(awaits_main);
+        flush_or_wait(&mut dispatcher);
+    }
+
     /// Reads on the calling thread what has arrived. The runtime continues if there is more than JavaScript should
     /// process at once, and at the end of the connection.
     pub fn receive(&self) {

@@ -148,6 +148,8 @@ pub struct Dispatcher {
     reply_search: Option<OversizedReplySearch>,
     /// When the previous connection last received data.
     last_reply: Millis,
+    /// See [`Hold::MainConnection`].
+    awaits_main: bool,
     closed: bool,
     counters: Counters,
     /// A warning that the client has not emitted yet.
@@ -173,6 +175,7 @@ impl Dispatcher {
             first_replicas: FirstReplicas::default(),
             reply_search: None,
             last_reply: 0,
+            awaits_main: false,
             closed: false,
             counters: Counters::default(),
             warning: None,
@@ -327,6 +330,11 @@ impl Dispatcher {
         self.watched.decide(&mut self.queue, id, is_unchanged, tape)
     }
 
+    /// Begins or ends [`Hold::MainConnection`].
+    pub fn await_main(&mut self, awaits_main: bool) {
+        self.awaits_main = awaits_main;
+    }
+
     /// Ends the undecided transactions as conflicts, because the process exits and JavaScript decides no more.
     pub fn drop_undecided(&mut self, tape: &mut Tape) {
         self.queue.conflict_waiting(Flags::UNDECIDED, tape);
@@ -416,6 +424,7 @@ impl Dispatcher {
         Admission {
             gate: self.node.gate(),
             is_connected: self.is_connected(),
+            awaits_main: self.awaits_main,
             is_ending: link.is_some_and(Link::is_ending),
             needs_select: link.is_some_and(Link::needs_select),
             is_replay_log_full: self.replay.is_full(),

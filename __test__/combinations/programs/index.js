@@ -7,6 +7,7 @@
  * @property {(context: import('../run').Context) => Promise<void>} run rejects if the result is wrong
  * @property {Record<string, any>} [options] take precedence over those of the features
  * @property {Record<string, string>} [except] the features that are meant to change the result, with the reason
+ * @property {string[]} [needs] the features that its client always has
  * @property {boolean} [isOwn] ioredis does not follow the rule
  * @property {boolean} [isSlow] `npm test` runs it only with LONG_TESTS
  */
@@ -19,5 +20,6 @@ exports.PROGRAMS = {
   ...require('./outage'),
   ...require('./refusal'),
   ...require('./limits'),
+  ...require('./settling'),
   ...require('./closing')
 };

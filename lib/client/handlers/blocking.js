@@ -103,6 +103,15 @@ function blockingDeadline(core, handle, timeout, limits = core.options) {
 }
 
 /**
+ * @param {HandleState} handle
+ * @param {number} deadline of a blocking command
+ * @returns {number | undefined} that deadline if `withOptions()` has set it. It then also limits the wait for earlier
+ *   commands
+ */
+const ownLimit = (handle, deadline) =>
+  handle.commandFlags & USER_TIMEOUT && deadline < MAX_DEADLINE_MS ? deadline : undefined;
+
+/**
  * Runs a command that may block.
  * @type {import('./routes').Handler}
  */
@@ -117,7 +126,7 @@ function runBlocking(core, handle, name, args, flags) {
 
   const send = (/** @type {Connection} */ connection) =>
     connection.request(name, timeLimit?.args() ?? args, blockingFlags, deadline);
-  return core.reportUnhandled(core.router.runBlocking(send, timeLimit));
+  return core.reportUnhandled(core.router.runBlocking(send, timeLimit, ownLimit(handle, deadline)));
 }
 
-module.exports = { BLOCKING_COMMANDS, blockingDeadline, blockingTimeoutOf, runBlocking };
+module.exports = { BLOCKING_COMMANDS, blockingDeadline, blockingTimeoutOf, ownLimit, runBlocking };

@@ -3,7 +3,7 @@
 const { performance } = require('../../clock');
 const { BLOCKING } = require('../../commands/delivery');
 const { CommandError, ReplyError, withCommandName } = require('../../errors');
-const { blockingDeadline } = require('./blocking');
+const { blockingDeadline, ownLimit } = require('./blocking');
 
 /** @typedef {import('../../connection/connection').Connection} Connection */
 
@@ -56,7 +56,8 @@ async function waitForReplicas(core, handle, name, args, flags) {
       async (aux) => {
         const auxReplies = await sendWait(aux, marker);
         return aux.node === node || node === '' ? auxReplies : [undefined];
-      }
+      },
+      ownLimit(handle, deadline)
     );
 
   // Use the first marker that the ACL allows.

@@ -3,6 +3,7 @@
 const { clearTimeout, performance, setTimeout } = require('../../clock');
 const {
   BLOCKING,
+  DELAYED,
   MAX_DEADLINE_MS,
   HELPER,
   IDEMPOTENT,
@@ -91,6 +92,8 @@ class AuxConnection extends Connection {
   #limit;
   /** The main connection has not replied since that time limit began. */
   #isMainSilent = false;
+  /** The connection opens when the earlier commands of the main connection have their replies. */
+  #isOpeningPostponed = false;
 
   /**
    * @param {AuxOwner} owner
@@ -158,6 +161,24 @@ class AuxConnection extends Connection {
   }
 
   /**
+   * Keeps the requests of this connection from overtaking earlier ones on the main connection.
+   * @param {Promise<unknown>} earlier resolves when those have their replies
+   */
+  openAfter(earlier) {
+    this.#isOpeningPostponed = true;
+    this.native.awaitMain(true);
+    earlier.then(() => {
+      this.native.awaitMain(false);
+      this.#openIfPostponed();
+    });
+  }
+
+  #openIfPostponed() {
+    if (this.#isOpeningPostponed && this.#state !== 'closed') this.open();
+    this.#isOpeningPostponed = false;
+  }
+
+  /**
    * Reserves this connection for one blocking command, until `endReservation`.
    * @template T
    * @param {import('../handlers/blocking').TimeLimit | undefined} limit
@@ -216,9 +237,8 @@ class AuxConnection extends Connection {
    */
   submit(pending, group) {
     const { state } = this;
-    const { flags, timeout } = group;
     const database = this.#hasSelected ? this.#owner.database() : this.#database;
-    if (flags & SELECT) this.#hasSelected = true;
+    if (group.flags & SELECT) this.#hasSelected = true;
 
     // Reading the clock for each command would be slow, so the commands of a batch share one reading.
     if (this.batch.size === 0) this.#now = performance.now();
@@ -233,11 +253,18 @@ class AuxConnection extends Connection {
     updateReference(this);
 
     // The addon cannot enforce the deadline of a request that it does not have, so a timer does.
-    const limit =
-      flags & USER_TIMEOUT
-        ? Math.max(1, timeout - (this.#now - request.since))
-        : Math.max(timeout, deadlinesOf(this.#owner.options).connected);
-    request.timer = setTimeout(() => this.#expire(request), Math.min(limit, MAX_TIMER_MS)).unref();
+    const limit = Math.min(Math.max(1, this.#timeLeft(request)), MAX_TIMER_MS);
+    request.timer = setTimeout(() => this.#expire(request), limit).unref();
+  }
+
+  /**
+   * As in the addon, a default timeout is the limit for refusals, and a connected server gets more time than that.
+   * @param {Request} request one that has just been submitted
+   */
+  #timeLeft({ group: { flags, timeout }, since }) {
+    if (flags & USER_TIMEOUT) return timeout - (this.#now - since);
+    const { connected, refused } = deadlinesOf(this.#owner.options);
+    return timeout + connected - refused;
   }
 
   /** @param {Request} request a held request that has reached its deadline */
@@ -263,16 +290,19 @@ class AuxConnection extends Connection {
       // A blocking command's timeout starts only when the server gets it. So nothing is deducted, unless the
       // client has no connection at all.
       if (request.group.flags & BLOCKING && this.#owner.isConnected()) continue;
-      const timeout = Math.max(1, Math.ceil(request.group.timeout - (now - request.since)));
+      const left = Math.ceil(request.group.timeout - (now - request.since));
+      const timeout = request.group.flags & DELAYED ? left : Math.max(1, left);
       request.group = { ...request.group, timeout };
       request.since = now;
     }
     return requests;
   }
 
-  /** Lets requests wait in the addon, although the connection is not ready yet. */
+  /** Lets requests wait in the addon, which enforces their deadlines only if it is trying to connect. */
   stopHolding() {
-    if (this.#state === 'new') this.#submitHeld('open');
+    if (this.#state !== 'new') return;
+    this.#submitHeld('open');
+    this.#openIfPostponed();
   }
 
   /**

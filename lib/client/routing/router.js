@@ -119,13 +119,14 @@ class Router {
    * Runs a blocking command so that no other command has to wait for it.
    * @param {(connection: Connection) => Promise<any>} send
    * @param {TimeLimit} [timeLimit] the result is null when this time is up
+   * @param {number} [limit] see `runAlone`
    */
-  runBlocking(send, timeLimit) {
+  runBlocking(send, timeLimit, limit) {
     // A connection is closed when a time limit is up, so a command with one never uses the main connection.
     // Nor does any command if an idle auxiliary one is connected, because the others can then stay where they
     // are.
     if (!timeLimit && this.#canBlockMain() && !this.#pool.hasIdleConnection) return this.#blockMain(send);
-    return this.runAlone(send, { timeLimit }).catch((error) => {
+    return this.runAlone(send, { timeLimit, limit: timeLimit?.ms ?? limit }).catch((error) => {
       const hasTimedOut = error instanceof CommandError && error.code === 'ERR_REDIS_DEADLINE';
       // The item may have been popped before the deadline. The error then carries it, and must not become
       // null.
@@ -139,9 +140,10 @@ class Router {
    * @template T
    * @param {(main: Connection, hasAllWrites: boolean) => Promise<T>} sendOnMain
    * @param {(aux: AuxConnection) => Promise<T>} sendOnAux
+   * @param {number} [limit] see `runAlone`
    */
-  runWait(sendOnMain, sendOnAux) {
-    if (!this.#canBlockMain()) return this.runAlone(sendOnAux);
+  runWait(sendOnMain, sendOnAux, limit) {
+    if (!this.#canBlockMain()) return this.runAlone(sendOnAux, { limit });
     return this.#blockMain((main) => sendOnMain(main, !this.#pool.hasConnected));
   }
 
@@ -156,10 +158,7 @@ class Router {
    * @param {Connection} [options.main] the main connection when the application issued the command
    * @returns {Promise<T>}
    */
-  async runAlone(
-    send,
-    { timeLimit, limit = timeLimit?.ms, database = this.#database, main = this.#main } = {}
-  ) {
+  async runAlone(send, { timeLimit, limit, database = this.#database, main = this.#main } = {}) {
     // A command that has waited must not open a connection for a client that was closed in the meantime.
     if (this.#isClosed || main !== this.#main) return main.ended.then(() => Promise.reject(closedError()));
 

@@ -1,6 +1,6 @@
 'use strict';
 
-const { BYTES } = require('../../commands/delivery');
+const { BYTES, USER_TIMEOUT } = require('../../commands/delivery');
 const { ReplyError } = require('../../errors');
 
 /** @typedef {import('../core').Core} Core */
@@ -78,18 +78,18 @@ class InlineTransaction {
 /**
  * Behaves as if MULTI were sent. It is rejected when MULTI would be, and resolves after the replies to
  * earlier commands, so that commands from their callbacks become part of the transaction.
- * @param {Core} core
+ * @param {import('../handle').HandleState} handle
  * @param {Pipeline} pipeline an empty `multi()`
  */
-function beginTransaction(core, pipeline) {
+function beginTransaction({ core, deadline, commandFlags }, pipeline) {
   if (core.lifecycle.status === 'wait') core.lifecycle.open();
-  const { deadline, sink } = core;
+  const { sink } = core;
   if (sink.allowedCommands !== undefined) return sink.request('multi', ['multi'], 0, deadline);
 
   // If the server does not reply, `exec()` reports the error.
   const started = core.router
     .next()
-    .waitForPending(deadline)
+    .waitForPending(deadline, commandFlags & USER_TIMEOUT)
     .catch(() => undefined);
   core.setTransaction(new InlineTransaction(core, pipeline, started));
   return started.then(() => 'OK');
