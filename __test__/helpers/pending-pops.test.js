@@ -3,6 +3,7 @@
 // Calls for a queue that pile up in an outage. An app reads only the results of the newest ones.
 
 const assert = require('node:assert/strict');
+const { AsyncLocalStorage } = require('node:async_hooks');
 const { describe, it } = require('node:test');
 const { setImmediate: nextIteration, setTimeout: sleep } = require('node:timers/promises');
 const createHelpers = require('../..');
@@ -280,6 +281,30 @@ describe('in an outage', { concurrency: true }, () => {
     await calls;
   });
 
+  it('a call that has joined logs its error in its own async context', async (t) => {
+    const [context, seen] = [new AsyncLocalStorage(), []];
+    const logger = { error: (_, text) => /^retrieveFrom/.test(text) && seen.push(context.getStore()) };
+    const { pop, proxy, client } = await setUp(t, '', {}, logger);
+    await client.set('q', 'text');
+    await proxy.setMode('swallow');
+    const calls = [context.run('first', pop)];
+    await untilLate();
+    calls.push(context.run('second', pop));
+    await proxy.setMode('pass');
+    await Promise.all(calls);
+    assert.deepEqual(seen, ['first', 'second']);
+  });
+
+  it('with waitReplicas, calls join too', async (t) => {
+    const app = await setUp(t, 'abc', { waitReplicas: 1, waitTimeout: 50 });
+    const end = await FAULTS['a hang'](app);
+    const calls = [app.pop()];
+    await untilLate();
+    calls.push(app.pop());
+    await end();
+    assert.deepEqual([await Promise.all(calls), await app.left()], [[undefined, 'a'], 'bc']);
+  });
+
   it('a logger that throws rejects only its own call', async (t) => {
     const logger = { error: (_, text) => assert.doesNotMatch(String(text), /^retrieveFromSortedSet/) };
     const { pop, client, addToSortedSet } = await setUp(t, '', {}, logger);
@@ -288,6 +313,26 @@ describe('in an outage', { concurrency: true }, () => {
     await Promise.all([client.del('q'), addToSortedSet('q', 'a')]);
     assert.equal(await pop(), 'a');
   });
+});
+
+describe('while no replica confirms a write', { concurrency: true }, () => {
+  for (const [helper, ...args] of [['retrieveFromSortedSet'], ['retrieveByPatternSortedSet', '*']]) {
+    it(`${helper} is not late while it waits for the replicas`, async (t) => {
+      const { server, ...app } = await setUp(t, '', { waitReplicas: 1 });
+      const calls = [];
+      for (let i = 0; i < 12; i++) {
+        await server.cli('ZADD', 'q', i, `1:caller-${i}`);
+        calls.push(app[helper]('q', ...args));
+        await sleep(400);
+      }
+      await Promise.all(calls);
+
+      // A call that joins sends no request of its own, unless it is the newest.
+      const stats = await server.cli('INFO', 'commandstats');
+      assert.match(stats, /cmdstat_(zpopmin|zscan):calls=12,/);
+      if (args.length === 0) assert.equal((await Promise.all(calls)).filter(Boolean).length, 12);
+    });
+  }
 });
 
 describe('on a healthy server with a round trip of 300 ms', () => {

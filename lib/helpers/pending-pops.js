@@ -7,6 +7,7 @@
 // for a queue are late, further calls join them and send nothing. The callers go to the newest calls, and the older
 // calls resolve as for an empty queue.
 
+const { AsyncResource } = require('node:async_hooks');
 const { coreOf, delayedHandle } = require('../client/handle');
 const { clearInterval, performance, setImmediate, setInterval } = require('../clock');
 const { bytesOf } = require('../connection/encode');
@@ -32,9 +33,18 @@ const { bytesOf } = require('../connection/encode');
  * loop reads replies. So a blocked event loop does not make a request late.
  */
 const TICK_MS = 100;
-const TICKS_UNTIL_LATE = 10;
+const LATE_MS = 1000;
 /** The queue limits of the client do not count the calls that send nothing. So further calls send their requests. */
 const MAX_JOINED_TOGETHER = 1000;
+
+/**
+ * With `waitReplicas`, a healthy server may take two `WAIT` commands longer: an earlier one, and that of the request.
+ * @param {Client} client
+ */
+function ticksUntilLate(client) {
+  const { waitReplicas, waitTimeout } = coreOf(client).options;
+  return (LATE_MS + (waitReplicas ? 2 * waitTimeout : 0)) / TICK_MS;
+}
 
 /** The pending calls that have the same arguments. */
 class SameCalls {
@@ -49,11 +59,20 @@ class SameCalls {
   #isSameIteration = false;
   /** @type {string[][]} the results of the requests, which are handed out together once a call has joined */
   #results = [];
+  #ticksUntilLate;
   #onIdle;
 
-  /** @param {() => void} onIdle called when no call is pending any more */
-  constructor(onIdle) {
+  /**
+   * @param {Client} client
+   * @param {() => void} onIdle called when no call is pending any more
+   */
+  constructor(client, onIdle) {
+    this.#ticksUntilLate = ticksUntilLate(client);
     this.#onIdle = onIdle;
+  }
+
+  get #isLate() {
+    return this.#ticksWithoutReply >= this.#ticksUntilLate;
   }
 
   tick() {
@@ -68,11 +87,15 @@ class SameCalls {
     }
 
     this.#calls.add(call);
-    if (this.#joinedTogether > 0 || this.#ticksWithoutReply >= TICKS_UNTIL_LATE) this.#join();
+    if (this.#joinedTogether > 0 || this.#isLate) this.#join(call);
     else this.#send(call, call.client);
   }
 
-  #join() {
+  /** @param {Call} call */
+  #join(call) {
+    // If the call sends a request later, its log lines and traces must not get the context of another call.
+    call.take = AsyncResource.bind(call.take);
+
     if (!this.#isSameIteration) {
       this.#joinedTogether = 0;
       this.#isSameIteration = true;
@@ -111,7 +134,7 @@ class SameCalls {
   async #send(call, client) {
     const onReply = () => {
       // A step may only have read, so only a whole request shows that an outage is over.
-      if (this.#ticksWithoutReply < TICKS_UNTIL_LATE) this.#ticksWithoutReply = 0;
+      if (!this.#isLate) this.#ticksWithoutReply = 0;
       this.#lastStepAt = performance.now();
     };
     this.#requests++;
@@ -120,7 +143,7 @@ class SameCalls {
       return { members: [], error: thrown };
     });
     this.#requests--;
-    if (error === undefined) this.#ticksWithoutReply = 0;
+    if (error === undefined || error?.code === 'ERR_REDIS_NOT_REPLICATED') this.#ticksWithoutReply = 0;
 
     if (this.#joinedTogether === 0) this.#resolve(call, members);
     else if (members.length > 0) this.#results.push(members);
@@ -170,7 +193,7 @@ class PendingPops {
    * @param {Call} call
    */
   add(id, call) {
-    const calls = this.#byArguments.get(id) ?? new SameCalls(() => this.#byArguments.delete(id));
+    const calls = this.#byArguments.get(id) ?? new SameCalls(call.client, () => this.#byArguments.delete(id));
     this.#byArguments.set(id, calls);
     this.#timer ??= setInterval(() => this.#tick(), TICK_MS).unref();
     calls.add(call);
