@@ -134,6 +134,31 @@ it('copies that a proxy delivers after many later calls do not count', async (t)
   assert.equal(await server.cli('GET', 'n'), '303');
 });
 
+describe("after the app's machine has been reverted to a snapshot", () => {
+  /** Gives every slot a higher number than the app has reached, as its calls after the snapshot would have. */
+  async function revert({ server, recordKeys }) {
+    const later = "for slot = 1, 9 do redis.call('HSET', KEYS[1], slot, cmsgpack.pack(1000, 7)) end";
+    for (const key of await recordKeys()) await server.cli('EVAL', later, 1, key);
+  }
+
+  for (const options of [{}, { stringNumbers: true }, { waitReplicas: 1, waitTimeout: 20 }]) {
+    it(`each call takes effect once, with the options ${JSON.stringify(options)}`, async (t) => {
+      const app = await setUp(t, options);
+      await app.server.cli('ZADD', 'q', 1, '1:a');
+      await app.incrKey('n');
+      await revert(app);
+      assert.deepEqual((await times(3, () => app.incrKey('n'))).map(Number), [2, 3, 4]);
+      assert.equal((await app.recordKeys()).length, 2);
+
+      await revert(app);
+      assert.equal(await app.retrieveFromSortedSet('q'), 'a');
+      app.proxy.plannedReset = LOST_REPLY;
+      assert.equal(Number(await app.incrKey('n')), 5);
+      for (const key of await app.recordKeys()) assert.ok((await app.server.cli('TTL', key)) > 3000);
+    });
+  }
+});
+
 it('a call that reconnectOnError sends again after later ones is not skipped', async (t) => {
   const { incrKey, server } = await setUp(t, { reconnectOnError: () => 2 });
   await server.cli('SET', 'early', 'not a number');

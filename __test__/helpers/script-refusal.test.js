@@ -23,6 +23,8 @@ async function setUp(t, serverOptions, options) {
   return { ...helpers, server, proxy, logger };
 }
 
+const noticesOf = (logger) => logger.lines.info.filter(([line]) => /refuses a script/.test(line));
+
 describe('a proxy that loses its server after a script has run', () => {
   const WRITES = [
     { call: ['decrKey', 'n'], read: ['GET', 'n'], once: '4' },
@@ -78,9 +80,34 @@ for (const words of ['ERR not supported', 'this connection may not run scripts',
 
 it('a proxy that reports a timeout for every script gets no plain command', async (t) => {
   const { decrKey, proxy, server } = await setUp(t);
-  proxy.rewriteReply = (reply) =>
-    /^\*\d\r\n:/.test(reply) ? Buffer.from('-ERR Connection timed out\r\n') : reply;
-  assert.deepEqual([await decrKey('n'), await server.cli('GET', 'n')], [undefined, '4']);
+  for (const words of [
+    'ERR Connection timed out',
+    'ERR command timed out',
+    'ERR script timeout',
+    'TIMEOUT while running EVAL',
+    'ERR lua: context deadline exceeded',
+    'ERR Error running script: @user_script:1: time-out'
+  ]) {
+    await server.cli('SET', 'n', 5);
+    proxy.rewriteReply = (reply) => (/^\*\d\r\n:/.test(reply) ? Buffer.from(`-${words}\r\n`) : reply);
+    assert.deepEqual([await decrKey('n'), await server.cli('GET', 'n')], [undefined, '4'], words);
+  }
+});
+
+it('after an ACL has denied everything for a moment, every helper uses its script again', async (t) => {
+  const login = { username: 'app', password: 'secret' };
+  const { server, logger, ...h } = await setUp(t, { users: ['app on >secret ~* +@all'] }, login);
+  const callAll = () =>
+    Promise.allSettled([h.incrKey('n'), h.decrKeyIfExists('n'), h.createHash('h', { a: 1 }), h.purgeCalls()]);
+  await server.cli('ACL', 'SETUSER', 'app', '-@all');
+  await callAll();
+  await server.cli('ACL', 'SETUSER', 'app', '+@all');
+
+  await server.cli('ZADD', 'active-call-sids', 1, 'call:account:ended');
+  await server.cli('CONFIG', 'RESETSTAT');
+  await callAll();
+  assert.match(await server.cli('INFO', 'commandstats'), /cmdstat_eval:calls=5,/);
+  assert.deepEqual(noticesOf(logger), []);
 });
 
 describe('on a server without scripts', () => {
@@ -127,6 +154,23 @@ describe('on a server without scripts', () => {
     await h.incrKey('n');
     await Promise.all([h.createHash('h', { a: 1 }), h.decrKeyIfExists('n'), h.purgeCalls()]);
     assert.deepEqual(client.stats().errors, { NOPERM: 1 });
+  });
+
+  it('one line is logged, whichever helper is refused first', async (t) => {
+    const calls = [['purgeCalls'], ['incrKey', 'n'], ['decrKeyIfExists', 'n'], ['createHash', 'h', { a: 1 }]];
+    for (const first of calls) {
+      const { logger, ...h } = await setUp(t, NO_SCRIPTS);
+      for (const [name, ...args] of [first, ...calls]) {
+        await h[name](...args);
+        assert.equal(noticesOf(logger).length, 1, `${first[0]}, then ${name}`);
+      }
+    }
+  });
+
+  it('the first calls keep their order', async (t) => {
+    const { createHash, incrKey } = await setUp(t, NO_SCRIPTS);
+    const calls = [createHash('h', { a: 1 }), incrKey('h')];
+    assert.deepEqual(await Promise.all(calls), [true, undefined]);
   });
 });
 

@@ -49,10 +49,11 @@ return redis.call('DEL', KEYS[1])`;
 
 /**
  * @param {import('./types').Client} client
+ * @param {import('./types').Logger} logger
  * @param {string} token
  */
-const releaseLock = (client, token) =>
-  scriptOrPlain(client, {
+const releaseLock = (client, logger, token) =>
+  scriptOrPlain(client, logger, {
     script: RELEASE_LOCK,
     keys: [PURGE_CALLS_LOCK_KEY],
     args: [token],
@@ -69,10 +70,10 @@ async function purgeCalls(client, logger) {
   let count = 0;
   try {
     if (!(await client.set(PURGE_CALLS_LOCK_KEY, token, 'EX', LOCK_TTL_SECONDS, 'NX'))) return undefined;
-    const { purged, error } = await purgeDeadCalls(client);
+    const { purged, error } = await purgeDeadCalls(client, logger);
     count = purged;
     if (error) logger.error(error, 'purgeCalls: error scanning the set of calls');
-    await releaseLock(client, token);
+    await releaseLock(client, logger, token);
   } catch (err) {
     logger.error(err, 'purgeCalls: error acquiring or releasing the lock');
   }

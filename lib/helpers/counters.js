@@ -88,18 +88,23 @@ async function incrementInTransaction(client, logger, key, expires) {
 /**
  * A script makes EXISTS and DECR atomic. Without one, the counter can expire between them and restart at -1.
  * @param {Client} client
+ * @param {Logger} logger
  * @param {Key} key
+ * @param {boolean} [isEvalRefused]
  */
-const decrementIfExists = (client, key) =>
-  scriptOrPlain(client, {
+function decrementIfExists(client, logger, key, isEvalRefused) {
+  const plain = async () => {
+    const found = await client.exists(key);
+    return Number(found) === 0 ? found : client.decr(key);
+  };
+  if (isEvalRefused) return plain();
+  return scriptOrPlain(client, logger, {
     script: UNRECORDED.decrementIfExists,
     keys: [key],
     args: [],
-    async plain() {
-      const found = await client.exists(key);
-      return Number(found) === 0 ? found : client.decr(key);
-    }
+    plain
   });
+}
 
 const incrKey = returnIfExecuted(
   (client, logger, /** @type {Key} */ key, /** @type {Seconds} */ expires = 0) => {
@@ -128,7 +133,7 @@ const decrKey = returnIfExecuted(
 
 const decrKeyIfExists = returnIfExecuted(
   (client, logger, /** @type {Key} */ key) => {
-    const plain = () => decrementIfExists(client, key);
+    const plain = (isEvalRefused = false) => decrementIfExists(client, logger, key, isEvalRefused);
     return count(client, logger, { scripts: RECORDED.decrementIfExists, key, args: [], plain });
   },
   toCounter,

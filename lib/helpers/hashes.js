@@ -46,8 +46,15 @@ async function createIfMissing(client, logger, key, expiry, fields) {
   try {
     const args = [expiry, ...fields];
     const inTransaction = () => createInTransaction(client, key, expiry, fields);
-    const plain = () =>
-      scriptOrPlain(client, { script: UNRECORDED.createHash, keys: [key], args, plain: inTransaction });
+    const plain = (isEvalRefused = false) =>
+      isEvalRefused
+        ? inTransaction()
+        : scriptOrPlain(client, logger, {
+            script: UNRECORDED.createHash,
+            keys: [key],
+            args,
+            plain: inTransaction
+          });
     const created = isOne(await runOnce(client, logger, { script: RECORDED.createHash, key, args, plain }));
     if (!created) logger.info(`createHash: ${key} already exists`);
     return created;

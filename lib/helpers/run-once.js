@@ -9,11 +9,22 @@
 //
 // Slot 0 is for a call that starts while no other is pending. It deletes the other slots, which a burst may have left,
 // and then stands in for them, because every lower number has settled.
+//
+// A pending call is never a late copy. If the script takes it for one, the app's machine was reverted to a snapshot
+// of its memory, and the numbers have been used before. The helpers then continue with a new hash.
 
+const { AsyncResource } = require('node:async_hooks');
 const { randomUUID } = require('node:crypto');
 const { coreOf } = require('../client/handle');
 const { performance } = require('../clock');
-const { isProxyRefusal, isRedisRefusal, mayBeRefusal, runPlainInstead } = require('./script-refusal');
+const {
+  isProxyRefusal,
+  isRedisRefusal,
+  mayBeRefusal,
+  refusedScriptsOf,
+  refusesEval,
+  runPlainInstead
+} = require('./script-refusal');
 
 /** @typedef {import('./types').Client} Client */
 /** @typedef {import('./types').Logger} Logger */
@@ -22,7 +33,7 @@ const { isProxyRefusal, isRedisRefusal, mayBeRefusal, runPlainInstead } = requir
  * @property {string} [script] one of `RECORDED` in `recorded-scripts.js`; without it, the write is always plain
  * @property {unknown} key
  * @property {unknown[]} args
- * @property {() => Promise<unknown>} plain sends the same write without a record
+ * @property {(isEvalRefused?: boolean) => Promise<unknown>} plain sends the same write without a record
  */
 
 const RECORDS_PREFIX = 'redis-native:results:';
@@ -35,11 +46,19 @@ const MAX_KEPT_SLOTS = 100;
 /** The script takes a call with this number for a late copy, and ends before its write. */
 const NUMBER_OF_PROBE = -1;
 
+const newKey = () => RECORDS_PREFIX + randomUUID();
+
+/**
+ * Only the reply to a late copy has a single element.
+ * @param {unknown} reply
+ */
+const isLateCopy = (reply) => Array.isArray(reply) && reply.length === 1 && String(reply[0]) === '0';
+
 /** The records of one helpers object. */
 class Records {
   #client;
   #logger;
-  #key = RECORDS_PREFIX + randomUUID();
+  #key = newKey();
   #lastNumber = 0;
   #lastSlot = 0;
   #renewedAt = performance.now();
@@ -74,29 +93,48 @@ class Records {
     if (script !== undefined && !this.#isRefused && !Array.isArray(key))
       return this.#runScript(client, script, write);
     if (!this.#isRefused || this.#pendingScripts === 0) return plain();
-    return new Promise((resolve) => this.#waiting.push(() => resolve(plain())));
+    return new Promise((resolve) => this.#waiting.push(AsyncResource.bind(() => resolve(plain()))));
   }
 
   /**
    * @param {Client} client
    * @param {string} script
    * @param {Write} write
+   * @returns {Promise<unknown>}
    */
-  async #runScript(client, script, { key, args, plain }) {
-    const [slot, number] = [this.#takeSlot(), ++this.#lastNumber];
+  async #runScript(client, script, write) {
+    const { key, args, plain } = write;
+    const [records, slot, number] = [this.#key, this.#takeSlot(), ++this.#lastNumber];
     this.#pendingScripts++;
     try {
-      return this.#resultOf(await client.eval(script, 2, key, this.#key, args, slot, number));
+      const reply = await client.eval(script, 2, key, records, args, slot, number);
+      if (isLateCopy(reply)) return this.#runWithNewRecords(client, script, write, records);
+      return this.#resultOf(reply, script);
     } catch (/** @type {any} */ error) {
-      const probe = () => client.eval(script, 2, key, this.#key, slot, NUMBER_OF_PROBE);
-      if (isRedisRefusal(client, error) || (await isProxyRefusal(client, error, key, probe)))
-        return runPlainInstead(plain, () => this.#stopRecording(error.message));
-      if (error?.reply !== undefined) error.reply = this.#resultOf(error.reply);
+      if (isLateCopy(error?.reply)) return this.#runWithNewRecords(client, script, write, records);
+      const probe = () => client.eval(script, 2, key, records, slot, NUMBER_OF_PROBE);
+      if (isRedisRefusal(error) || (await isProxyRefusal(client, error, key, probe)))
+        return runPlainInstead(
+          () => plain(refusesEval(error)),
+          () => this.#stopRecording(script, error)
+        );
+      if (error?.reply !== undefined) error.reply = this.#resultOf(error.reply, script);
       throw error;
     } finally {
       if (slot > 0) this.#freeSlots.push(slot);
       if (--this.#pendingScripts === 0 && this.#isRefused) for (const send of this.#waiting.splice(0)) send();
     }
+  }
+
+  /**
+   * @param {Client} client
+   * @param {string} script
+   * @param {Write} write has not run
+   * @param {string} outdated the key of the records that it has used. Another call may have replaced that already
+   */
+  #runWithNewRecords(client, script, write, outdated) {
+    if (this.#key === outdated) this.#key = newKey();
+    return this.#runScript(client, script, write);
   }
 
   #takeSlot() {
@@ -110,27 +148,31 @@ class Records {
     return 0;
   }
 
-  /** @param {unknown} reply to the script, which is `QUEUED` after `multi({ pipeline: false })` */
-  #resultOf(reply) {
+  /**
+   * @param {unknown} reply is `QUEUED` after `multi({ pipeline: false })`
+   * @param {string} script
+   */
+  #resultOf(reply, script) {
     if (!Array.isArray(reply)) return reply;
     const [result, stored] = reply;
-    if (mayBeRefusal(stored)) this.#stopRecording(stored.message, true);
+    if (mayBeRefusal(stored)) this.#stopRecording(script, stored, true);
     return result;
   }
 
   /**
-   * @param {string} reason
+   * @param {string} script
+   * @param {Error} refusal
    * @param {boolean} [isCreated] whether a script may have created the key
    */
-  #stopRecording(reason, isCreated = false) {
-    if (this.#isRefused) return;
-    this.#isRefused = true;
+  #stopRecording(script, refusal, isCreated = false) {
     // If the ACL denies EXPIRE, the key would stay for ever. The scripts that are still pending run before DEL.
-    if (isCreated) this.#client.del(this.#key).catch(() => undefined);
-    this.#logger.info(
-      `redis: the server refuses a script on the key ${RECORDS_PREFIX}* (${reason}). Until the app restarts, ` +
-        'the helpers send plain commands, so a lost connection can make a counter count twice'
-    );
+    if (isCreated && !this.#isRefused) this.#client.del(this.#key).catch(() => undefined);
+    this.#isRefused = true;
+
+    const line =
+      `redis: the server refuses a script on the key ${RECORDS_PREFIX}* (${refusal.message}). Until the app restarts, ` +
+      'the helpers send plain commands, so a lost connection can make a counter count twice';
+    refusedScriptsOf(this.#client).add(this.#logger, script, refusal, line);
   }
 }
 

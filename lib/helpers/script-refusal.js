@@ -5,7 +5,7 @@
 
 const { coreOf } = require('../client/handle');
 
-/** @import { Client } from './types' */
+/** @import { Client, Logger } from './types' */
 
 /** Redis' own refusals of a script, of its keys or of one of its commands. They may name any user or key. */
 const REFUSAL =
@@ -17,53 +17,69 @@ const OTHER_ERRORS = [
   /\bWRONGTYPE\b|not an integer|overflow|invalid expire/,
   /\b(?:BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|MISCONF|NOAUTH|NOREPLICAS|OOM|READONLY|TRYAGAIN)\b/
 ];
+/** A script that has timed out may have run. */
+const TIMEOUT = /time[ds]?[ _-]?out|time limit|deadline/i;
 /** A proxy reports the loss of its server in such words, unless the error is about scripts. */
-const LOST_SERVER = /^(?!.*(?:script|eval|lua|command)).*\b(?:connection|upstream|timed out|timeout)\b/i;
+const LOST_SERVER = /^(?!.*(?:script|eval|lua|command)).*\b(?:connection|upstream)\b/i;
 /** The server has stopped the script, which the helpers' scripts allow only before their write. */
 const LUA_ERROR = /\buser_script\b/;
 
-/** Stands for all scripts in the set of the refused ones. */
-const EVERY_SCRIPT = '*';
+/** @param {Error} refusal */
+const refusesEval = (refusal) => REFUSAL_OF_EVAL.test(refusal.message);
 
-/**
- * The scripts that the server of each client has refused.
- * @type {WeakMap<object, Set<string>>}
- */
-const refusedByCore = new WeakMap();
+/** The scripts that the helpers have given up, because plain commands have worked in their place. */
+class RefusedScripts {
+  /** @type {Set<string>} */
+  #scripts = new Set();
+  #isEvalRefused = false;
+  #isLogged = false;
 
-/**
- * @param {Client} client
- * @param {string} script
- */
-function isKnownRefused(client, script) {
-  const refused = refusedByCore.get(coreOf(client));
-  return refused !== undefined && (refused.has(script) || refused.has(EVERY_SCRIPT));
+  /** @param {string} script */
+  has(script) {
+    return this.#isEvalRefused || this.#scripts.has(script);
+  }
+
+  /**
+   * @param {Logger} logger
+   * @param {string} script
+   * @param {Error} refusal
+   * @param {string} [line] is logged for the first refusal
+   */
+  add(logger, script, refusal, line = describeRefusal(refusal)) {
+    this.#scripts.add(script);
+    this.#isEvalRefused ||= refusesEval(refusal);
+    if (this.#isLogged) return;
+    this.#isLogged = true;
+    logger.info(line);
+  }
 }
 
-/**
- * @param {Client} client
- * @param {string} script
- */
-function rememberRefused(client, script) {
-  const core = coreOf(client);
-  refusedByCore.set(core, (refusedByCore.get(core) ?? new Set()).add(script));
+/** @param {Error} refusal */
+const describeRefusal = ({ message }) =>
+  `redis: the server refuses a script (${message}). Until the app restarts, the helpers send plain commands ` +
+  "instead. If the counters' scripts are refused too, a lost connection can make a counter count twice";
+
+/** @type {WeakMap<object, RefusedScripts>} */
+const refusedByCore = new WeakMap();
+
+/** @param {Client} client */
+function refusedScriptsOf(client) {
+  const refused = refusedByCore.get(coreOf(client)) ?? new RefusedScripts();
+  refusedByCore.set(coreOf(client), refused);
+  return refused;
 }
 
 /** @param {any} error */
 const mayBeRefusal = (error) =>
   error?.name === 'ReplyError' &&
-  (REFUSAL.test(error.message) || !OTHER_ERRORS.some((pattern) => pattern.test(error.message)));
+  (REFUSAL.test(error.message) || ![TIMEOUT, ...OTHER_ERRORS].some((pattern) => pattern.test(error.message)));
 
 /**
- * @param {Client} client
  * @param {any} error of a script
  * @returns {boolean} true if Redis itself has refused the script, which therefore has not run
  */
-function isRedisRefusal(client, error) {
-  if (!mayBeRefusal(error)) return false;
-  if (REFUSAL_OF_EVAL.test(error.message)) rememberRefused(client, EVERY_SCRIPT);
-  return REFUSAL.test(error.message) || LUA_ERROR.test(error.message);
-}
+const isRedisRefusal = (error) =>
+  mayBeRefusal(error) && (REFUSAL.test(error.message) || LUA_ERROR.test(error.message));
 
 /**
  * Proxies and managed services each refuse a script in their own words. So an unknown error counts as a refusal if a
@@ -115,25 +131,28 @@ async function runPlainInstead(plain, onAccepted) {
 /**
  * Sends a script that has no record, or its plain commands if the server refuses it.
  * @param {Client} client
+ * @param {Logger} logger
  * @param {{script: string, keys: unknown[], args: unknown[], plain: () => Promise<unknown>}} write
  * @returns {Promise<unknown>}
  */
-async function scriptOrPlain(client, { script, keys, args, plain }) {
-  if (isKnownRefused(client, script)) return plain();
+async function scriptOrPlain(client, logger, { script, keys, args, plain }) {
+  const refused = refusedScriptsOf(client);
+  if (refused.has(script)) return plain();
   try {
     return await client.eval(script, keys.length, ...keys, args);
-  } catch (error) {
+  } catch (/** @type {any} */ error) {
     const probe = () => client.eval('return 0', keys.length, ...keys);
-    if (!isRedisRefusal(client, error) && !(await isProxyRefusal(client, error, keys[0], probe))) throw error;
-    return runPlainInstead(plain, () => rememberRefused(client, script));
+    if (!isRedisRefusal(error) && !(await isProxyRefusal(client, error, keys[0], probe))) throw error;
+    return runPlainInstead(plain, () => refused.add(logger, script, error));
   }
 }
 
 module.exports = {
-  isKnownRefused,
   isProxyRefusal,
   isRedisRefusal,
   mayBeRefusal,
+  refusedScriptsOf,
+  refusesEval,
   runPlainInstead,
   scriptOrPlain
 };

@@ -5,7 +5,7 @@
 // there, and on a server without scripts.
 
 const { CALL_SET } = require('../../utils');
-const { isKnownRefused, scriptOrPlain } = require('../script-refusal');
+const { refusedScriptsOf, scriptOrPlain } = require('../script-refusal');
 const { runAhead } = require('./run-ahead');
 
 /** @typedef {import('../types').Client} Client */
@@ -57,14 +57,15 @@ return purged`;
 /**
  * A call whose key cannot be checked keeps its entry.
  * @param {Client} client
+ * @param {import('../types').Logger} logger
  * @returns {Promise<Progress>} the number of removed entries, and the first error if there was one
  */
-async function purgeDeadCalls(client) {
+async function purgeDeadCalls(client, logger) {
   /** @type {Progress} */
   const progress = { purged: 0 };
   try {
     const isComplete = await purgeByRank(client, progress);
-    if (!isComplete) await purgeWithDeclaredKeys(client, progress);
+    if (!isComplete) await purgeWithDeclaredKeys(client, logger, progress);
   } catch (error) {
     progress.error ??= error;
   }
@@ -77,7 +78,7 @@ async function purgeDeadCalls(client) {
  * @returns {Promise<boolean>} false if the server has refused the script, or its access to a key
  */
 async function purgeByRank(client, progress) {
-  if (isKnownRefused(client, PURGE_BY_RANK)) return false;
+  if (refusedScriptsOf(client).has(PURGE_BY_RANK)) return false;
 
   let isRefused = false;
   const purgePage = async (/** @type {Ranks} */ ranks) => {
@@ -101,9 +102,10 @@ async function purgeByRank(client, progress) {
 
 /**
  * @param {Client} client
+ * @param {import('../types').Logger} logger
  * @param {Progress} progress
  */
-async function purgeWithDeclaredKeys(client, progress) {
+async function purgeWithDeclaredKeys(client, logger, progress) {
   for (const ranks of pagesFromTheEnd(Number(await client.zcard(CALL_SET)))) {
     const keys = await client.zrange(CALL_SET, ...ranks);
     const pipeline = client.pipeline();
@@ -118,7 +120,7 @@ async function purgeWithDeclaredKeys(client, progress) {
     }
 
     if (expired.length === 0) continue;
-    const purged = await scriptOrPlain(client, {
+    const purged = await scriptOrPlain(client, logger, {
       script: PURGE_DECLARED_KEYS,
       keys: [CALL_SET, ...expired],
       args: expired,
