@@ -32,6 +32,19 @@ describe('a command that fails', () => {
     assert.deepEqual([code, stdout], [0, 'WRONGTYPE 0\n']);
   });
 
+  it('emits an error event if it is an unhandled transaction that times out or is aborted', async () => {
+    for (const [how, expected] of [
+      [
+        "client.client('PAUSE', 1000).then(() => { client.withOptions({ deadline: 1 }).multi().get('text').exec(); });",
+        'ERR_REDIS_DEADLINE 0\n'
+      ],
+      ["client.multi().call('nonsense').exec();", 'EXECABORT 0\n']
+    ]) {
+      const { code, stdout } = await fail(how);
+      assert.deepEqual([code, stdout], [0, expected]);
+    }
+  });
+
   it('ends the process as an unhandled rejection if the application derives a promise from it', async () => {
     for (const how of [
       "(async () => { await client.lpush('text', 'x'); })();",

@@ -8,6 +8,7 @@ const { describe, it } = require('node:test');
 const { setImmediate: nextIteration, setTimeout: sleep } = require('node:timers/promises');
 const createHelpers = require('../..');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { HISTORIES } = require('../support/client-histories');
 const { redisFor } = require('../support/fixtures');
 const { LONG } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
@@ -30,12 +31,13 @@ const FAULTS = {
   }
 };
 
-async function setUp(t, callers, options, logger) {
+async function setUp(t, callers, options, { logger, history } = {}) {
   const server = await redisFor(t);
   const proxy = await startProxy({ target: server });
   const helpers = createHelpers({ host: proxy.host, port: proxy.port, ...options }, logger);
   t.after(() => Promise.all([helpers.client.disconnect(), proxy.stop()]));
   await helpers.client.ping();
+  await history?.(helpers, proxy);
   for (const [priority, caller] of [...callers].entries())
     await helpers.addToSortedSet('q', caller, priority);
 
@@ -47,33 +49,35 @@ async function setUp(t, callers, options, logger) {
 const together = (count, call) => Promise.all(Array.from({ length: count }, call));
 
 describe('in an outage', { concurrency: true }, () => {
-  for (const [title, begin] of Object.entries(FAULTS)) {
-    it(`after ${title}, only the newest call has taken a caller`, async (t) => {
-      const app = await setUp(t, 'abcd');
-      await app.addToSortedSet('other', 'z');
-      const askForOne = () => app.retrieveByPatternSortedSet('other', '*z');
-      const end = await begin(app);
-      const calls = [[app.pop(), askForOne()]];
-      await untilLate();
-      while (calls.length < 20) calls.push(await nextIteration([app.pop(), askForOne()]));
+  for (const [client, history] of Object.entries(HISTORIES)) {
+    for (const [title, begin] of Object.entries(FAULTS)) {
+      it(`for ${client}: after ${title}, only the newest call has taken a caller`, async (t) => {
+        const app = await setUp(t, 'abcd', {}, { history });
+        await app.addToSortedSet('other', 'z');
+        const askForOne = () => app.retrieveByPatternSortedSet('other', '*z');
+        const end = await begin(app);
+        const calls = [[app.pop(), askForOne()]];
+        await untilLate();
+        while (calls.length < 20) calls.push(await nextIteration([app.pop(), askForOne()]));
 
-      await end();
-      const results = await Promise.all(calls.map((pair) => Promise.all(pair)));
-      assert.deepEqual(results, [...Array(19).fill([undefined, []]), ['a', ['z']]]);
-      assert.equal(await app.left(), 'bcd');
-    });
+        await end();
+        const results = await Promise.all(calls.map((pair) => Promise.all(pair)));
+        assert.deepEqual(results, [...Array(19).fill([undefined, []]), ['a', ['z']]]);
+        assert.equal(await app.left(), 'bcd');
+      });
 
-    it(`after ${title}, calls that start together get their callers in order`, async (t) => {
-      const app = await setUp(t, 'abcde');
-      const end = await begin(app);
-      const abandoned = together(2, app.pop);
-      await untilLate();
-      const newest = together(4, app.pop);
+      it(`for ${client}: after ${title}, calls that start together get their callers in order`, async (t) => {
+        const app = await setUp(t, 'abcde', {}, { history });
+        const end = await begin(app);
+        const abandoned = together(2, app.pop);
+        await untilLate();
+        const newest = together(4, app.pop);
 
-      await end();
-      assert.deepEqual(await Promise.all([abandoned, newest]), [[undefined, undefined], [...'abcd']]);
-      assert.equal(await app.pop(), 'e');
-    });
+        await end();
+        assert.deepEqual(await Promise.all([abandoned, newest]), [[undefined, undefined], [...'abcd']]);
+        assert.equal(await app.pop(), 'e');
+      });
+    }
   }
 
   it('the newest call gets the only caller, and an older one gets a further caller', async (t) => {
@@ -284,7 +288,7 @@ describe('in an outage', { concurrency: true }, () => {
   it('a call that has joined logs its error in its own async context', async (t) => {
     const [context, seen] = [new AsyncLocalStorage(), []];
     const logger = { error: (_, text) => /^retrieveFrom/.test(text) && seen.push(context.getStore()) };
-    const { pop, proxy, client } = await setUp(t, '', {}, logger);
+    const { pop, proxy, client } = await setUp(t, '', {}, { logger });
     await client.set('q', 'text');
     await proxy.setMode('swallow');
     const calls = [context.run('first', pop)];
@@ -307,7 +311,7 @@ describe('in an outage', { concurrency: true }, () => {
 
   it('a logger that throws rejects only its own call', async (t) => {
     const logger = { error: (_, text) => assert.doesNotMatch(String(text), /^retrieveFromSortedSet/) };
-    const { pop, client, addToSortedSet } = await setUp(t, '', {}, logger);
+    const { pop, client, addToSortedSet } = await setUp(t, '', {}, { logger });
     await client.set('q', 'text');
     await assert.rejects(pop(), assert.AssertionError);
     await Promise.all([client.del('q'), addToSortedSet('q', 'a')]);

@@ -9,6 +9,7 @@ const { describe, it } = require('node:test');
 const createHelpers = require('../..');
 const clock = require('../../lib/clock');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { HISTORIES } = require('../support/client-histories');
 const { isRecordKey } = require('../support/record-key');
 const { redisFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
@@ -42,78 +43,93 @@ async function setUp(t, options, serverOptions) {
   return { ...helpers, server, proxy, logger, recordKeys, notices };
 }
 
-describe('after lost replies', () => {
-  it('each call gets the result of its first attempt', async (t) => {
-    const { incrKey, decrKey, decrKeyIfExists, proxy, server } = await setUp(t);
-    proxy.plannedReset = LOST_REPLY;
-    const calls = [decrKeyIfExists('n'), incrKey('n'), incrKey('n', 60), decrKeyIfExists('n'), decrKey('m')];
-    assert.deepEqual(await Promise.all(calls), [0, 1, 2, 1, -1]);
-    assert.deepEqual(await server.cli('MGET', 'n', 'm'), ['1', '-1']);
-    assert.equal(proxy.accepted, 2);
-  });
-
-  it('a retry of an earlier write to the same key undoes no later one', async (t) => {
-    const { proxy, server, ...h } = await setUp(t);
-    proxy.plannedReset = LOST_REPLY;
-    await Promise.all([
-      ...[h.addKey('set', 5), h.incrKey('set')],
-      ...[h.deleteKey('deleted'), h.incrKey('deleted')],
-      ...[h.deleteKey('hash'), h.createHash('hash', { a: 1 })],
-      ...[h.addToSortedSet('queue', 'caller'), h.retrieveFromSortedSet('queue')]
-    ]);
-    assert.deepEqual(await server.cli('MGET', 'set', 'deleted'), ['6', '1']);
-    assert.deepEqual([await server.cli('EXISTS', 'hash'), await server.cli('EXISTS', 'queue')], [1, 0]);
-
-    proxy.plannedReset = LOST_REPLY;
-    assert.equal(await h.incrKey('set'), 7);
-  });
-
-  it('a call counts once if an earlier write to its key has got its reply', async (t) => {
-    const { addKey, incrKey, proxy, server } = await setUp(t);
-    for (const answered of [1, 0]) {
-      proxy.cutAfterRequests(answered);
-      const calls = [addKey(Buffer.from('n'), 5), incrKey('n'), incrKey('n', 60)];
-      assert.deepEqual([await Promise.all(calls), await server.cli('GET', 'n')], [['OK', 6, 7], '7']);
+for (const [client, history] of Object.entries(HISTORIES)) {
+  describe(`after lost replies, on ${client}`, { concurrency: true }, () => {
+    async function start(t) {
+      const app = await setUp(t);
+      await history(app, app.proxy);
+      return app;
     }
-  });
 
-  it('a count is not taken for an overwrite because a later call has undone it', async (t) => {
-    const { addKey, incrKey, decrKey, proxy, server } = await setUp(t);
-    const [connection] = proxy.open;
-    // Only the reply to SET passes.
-    proxy.rewriteReply = (reply) => (reply.includes('OK') ? reply : Buffer.alloc(0));
-    const [written, up] = [addKey('n', 5), incrKey('n')];
-    await written;
-    const down = decrKey('n');
-    await pollUntil(async () => /cmdstat_decr:/.test(await server.cli('INFO', 'commandstats')));
+    it('each call gets the result of its first attempt', async (t) => {
+      const { incrKey, decrKey, decrKeyIfExists, proxy, server } = await start(t);
+      const { accepted } = proxy;
+      proxy.plannedReset = LOST_REPLY;
+      const calls = [
+        decrKeyIfExists('n'),
+        incrKey('n'),
+        incrKey('n', 60),
+        decrKeyIfExists('n'),
+        decrKey('m')
+      ];
+      assert.deepEqual(await Promise.all(calls), [0, 1, 2, 1, -1]);
+      assert.deepEqual(await server.cli('MGET', 'n', 'm'), ['1', '-1']);
+      assert.equal(proxy.accepted, accepted + 1);
+    });
 
-    proxy.rewriteReply = (reply) => reply;
-    connection.destroy();
-    assert.deepEqual([await up, await down, await server.cli('GET', 'n')], [6, 5, '5']);
-  });
+    it('a retry of an earlier write to the same key undoes no later one', async (t) => {
+      const { proxy, server, ...h } = await start(t);
+      proxy.plannedReset = LOST_REPLY;
+      await Promise.all([
+        ...[h.addKey('set', 5), h.incrKey('set')],
+        ...[h.deleteKey('deleted'), h.incrKey('deleted')],
+        ...[h.deleteKey('hash'), h.createHash('hash', { a: 1 })],
+        ...[h.addToSortedSet('queue', 'caller'), h.retrieveFromSortedSet('queue')]
+      ]);
+      assert.deepEqual(await server.cli('MGET', 'set', 'deleted'), ['6', '1']);
+      assert.deepEqual([await server.cli('EXISTS', 'hash'), await server.cli('EXISTS', 'queue')], [1, 0]);
 
-  it('a call that fails at first erases no record of later ones when its retry succeeds', async (t) => {
-    const { incrKey, proxy, server } = await setUp(t);
-    await server.cli('SET', 'other', 'not a number');
-    proxy.plannedReset = { arrives: true, meanwhile: () => server.cli('DEL', 'other') };
-    assert.deepEqual(await Promise.all([incrKey('other'), incrKey('n')]), [1, 1]);
-  });
+      proxy.plannedReset = LOST_REPLY;
+      assert.equal(await h.incrKey('set'), 7);
+    });
 
-  it('a call counts again if FLUSHALL has erased its first attempt', async (t) => {
-    const { incrKey, proxy, server } = await setUp(t);
-    await incrKey('n');
-    proxy.plannedReset = { arrives: true, meanwhile: () => server.cli('FLUSHALL') };
-    assert.deepEqual(await times(2, () => incrKey('n')), [1, 2]);
-    assert.equal(await server.cli('GET', 'n'), '2');
-  });
+    it('a call counts once if an earlier write to its key has got its reply', async (t) => {
+      const { addKey, incrKey, proxy, server } = await start(t);
+      for (const answered of [1, 0]) {
+        proxy.cutAfterRequests(answered);
+        const calls = [addKey(Buffer.from('n'), 5), incrKey('n'), incrKey('n', 60)];
+        assert.deepEqual([await Promise.all(calls), await server.cli('GET', 'n')], [['OK', 6, 7], '7']);
+      }
+    });
 
-  it("retry: 'never' prevents the retry of every helper", async (t) => {
-    const { incrKey, pushBack, proxy, server, logger } = await setUp(t, { retry: 'never' });
-    proxy.plannedReset = { arrives: false };
-    assert.deepEqual(await Promise.all([incrKey('n'), pushBack('list', 'a')]), [undefined, undefined]);
-    assert.equal(logger.lines.error.filter(([{ code }]) => code === 'ERR_REDIS_MAYBE_EXECUTED').length, 2);
-    assert.equal(await server.cli('DBSIZE'), 0);
+    it('a count is not taken for an overwrite because a later call has undone it', async (t) => {
+      const { addKey, incrKey, decrKey, proxy, server } = await start(t);
+      const [connection] = proxy.open;
+      // Only the reply to SET passes.
+      proxy.rewriteReply = (reply) => (reply.includes('OK') ? reply : Buffer.alloc(0));
+      const [written, up] = [addKey('n', 5), incrKey('n')];
+      await written;
+      const down = decrKey('n');
+      await pollUntil(async () => /cmdstat_decr:/.test(await server.cli('INFO', 'commandstats')));
+
+      proxy.rewriteReply = (reply) => reply;
+      connection.destroy();
+      assert.deepEqual([await up, await down, await server.cli('GET', 'n')], [6, 5, '5']);
+    });
+
+    it('a call that fails at first erases no record of later ones when its retry succeeds', async (t) => {
+      const { incrKey, proxy, server } = await start(t);
+      await server.cli('SET', 'other', 'not a number');
+      proxy.plannedReset = { arrives: true, meanwhile: () => server.cli('DEL', 'other') };
+      assert.deepEqual(await Promise.all([incrKey('other'), incrKey('n')]), [1, 1]);
+    });
+
+    it('a call counts again if FLUSHALL has erased its first attempt', async (t) => {
+      const { incrKey, proxy, server } = await start(t);
+      await incrKey('n');
+      proxy.plannedReset = { arrives: true, meanwhile: () => server.cli('FLUSHALL') };
+      assert.deepEqual(await times(2, () => incrKey('n')), [1, 2]);
+      assert.equal(await server.cli('GET', 'n'), '2');
+    });
   });
+}
+
+it("after lost replies, retry: 'never' prevents the retry of every helper", async (t) => {
+  const { incrKey, pushBack, proxy, server, logger } = await setUp(t, { retry: 'never' });
+  proxy.plannedReset = { arrives: false };
+  assert.deepEqual(await Promise.all([incrKey('n'), pushBack('list', 'a')]), [undefined, undefined]);
+  assert.equal(logger.lines.error.filter(([{ code }]) => code === 'ERR_REDIS_MAYBE_EXECUTED').length, 2);
+  assert.equal(await server.cli('DBSIZE'), 0);
 });
 
 it('copies that a proxy delivers after many later calls do not count', async (t) => {

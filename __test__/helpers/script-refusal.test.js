@@ -131,6 +131,13 @@ describe('on a server without scripts', () => {
     assert.equal(await server.cli('EXISTS', 'h'), 0);
   });
 
+  it("a second writer's invalid expiry leaves the hash of the first", async (t) => {
+    const { createHash, retrieveHash } = await setUp(t, NO_SCRIPTS);
+    await createHash('conference', { owner: 'first' }, 60);
+    await assert.rejects(createHash('conference', { owner: 'second' }, 'soon'), /not an integer/);
+    assert.deepEqual(await retrieveHash('conference'), { owner: 'first' });
+  });
+
   it("createHash leaves the app's WATCH in effect", async (t) => {
     const { client, createHash, server } = await setUp(t, NO_SCRIPTS);
     for (const isChanged of [false, true]) {
