@@ -4,8 +4,8 @@
 // not change.
 
 const { closedError } = require('./errors');
-const { assertThat } = require('./helpers/assertion');
-const { isStorable } = require('./helpers/storable');
+const { assertThat } = require('./helpers/shared/assertion');
+const { isStorable } = require('./helpers/call-status/storable');
 const { setField } = require('./set-field');
 
 const CALL_SET = 'active-call-sids';

@@ -6,7 +6,7 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const { readConfiguration } = require('../../cli/connection/configuration');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { VARIABLES } = require('../../lib/helpers/variables');
+const { VARIABLES } = require('../../lib/helpers/diagnostics/variables');
 
 const SECRET = 'hunter2';
 

@@ -7,7 +7,7 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const { callLifetimes, optionsFromEnvironment: options } = require('../../lib/options/environment');
 const { refuses } = require('../support/refuses');
-const { VARIABLES } = require('../../lib/helpers/variables');
+const { VARIABLES } = require('../../lib/helpers/diagnostics/variables');
 
 const SENTINEL_MODE = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'jambonz' };
 

@@ -8,7 +8,7 @@ const { generateKeyPairSync } = require('node:crypto');
 const { describe, it } = require('node:test');
 const { inspect } = require('node:util');
 const { Redis } = require('../..');
-const { VARIABLES } = require('../../lib/helpers/variables');
+const { VARIABLES } = require('../../lib/helpers/diagnostics/variables');
 const {
   withVariableErrors,
   callLifetimes,

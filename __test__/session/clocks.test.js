@@ -125,9 +125,9 @@ describe('the system clock', () => {
       );
     assert.deepEqual(readers, [
       'lib/commands/unsafe-arguments.js',
+      'lib/helpers/call-status/write-call.js',
       'lib/helpers/ephemeral-gateways.js',
       'lib/helpers/sorted-sets.js',
-      'lib/helpers/write-call.js',
       'lib/metrics/stats.js',
       'src/session/reports.rs',
       'src/trace.rs'

@@ -1,6 +1,6 @@
 'use strict';
 
-const { describeUnknownVariable } = require('../../lib/helpers/variables');
+const { describeUnknownVariable } = require('../../lib/helpers/diagnostics/variables');
 const { toText } = require('../shared/address');
 const { appFailure, ok, warning } = require('./finding');
 const { counted } = require('../terminal/text');

@@ -10,7 +10,7 @@ const {
 const { cleanValue, readFlag, quoteMasked, normalizeNames } = require('../../lib/options/environment/read');
 const { CERT_FILE, KEY_FILE } = require('../../lib/options/environment/tls');
 const { TUNING } = require('../../lib/options/environment/tuning');
-const { VARIABLES, unknownVariables } = require('../../lib/helpers/variables');
+const { VARIABLES, unknownVariables } = require('../../lib/helpers/diagnostics/variables');
 const { toText } = require('../shared/address');
 
 /** @typedef {Record<string, string | undefined>} Environment */

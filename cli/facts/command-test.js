@@ -1,7 +1,7 @@
 'use strict';
 
 const { randomUUID } = require('node:crypto');
-const { RECORDS_PREFIX, RECORD_COMMANDS } = require('../../lib/helpers/run-once');
+const { RECORDS_PREFIX, RECORD_COMMANDS } = require('../../lib/helpers/scripts/run-once');
 
 /** The test keys are deleted immediately. They expire if doctor is killed first. */
 const EXPIRY_SECONDS = 10;

@@ -1,11 +1,11 @@
 'use strict';
 
 const { resultsOfTransaction } = require('../client/pipelines/pipeline-exec');
-const { assertThat } = require('./assertion');
-const { firstError, isEmpty, isOne } = require('./results');
-const { isStorable } = require('./storable');
-const { commandsOf, mayBypassMulti, sendCommands, writeWithMulti } = require('./write-call');
-const { catchAndLog } = require('./catch-and-log');
+const { assertThat } = require('./shared/assertion');
+const { firstError, isEmpty, isOne } = require('./shared/results');
+const { isStorable } = require('./call-status/storable');
+const { commandsOf, mayBypassMulti, sendCommands, writeWithMulti } = require('./call-status/write-call');
+const { catchAndLog } = require('./shared/catch-and-log');
 const { CALL_SET, makeCallKey } = require('../utils');
 
 const { propertyIsEnumerable: isEnumerable } = Object.prototype;
@@ -35,7 +35,7 @@ function assertIsCallInfo({ callSid, callId, sipStatus, accountSid, callStatus }
  * @param {import('./types').CallLifetimes} lifetimes
  * @param {any} callInfo
  * @param {string} [serviceUrl]
- * @returns {import('./write-call').CallWrite}
+ * @returns {import('./call-status/write-call').CallWrite}
  */
 function describeWrite(lifetimes, callInfo, serviceUrl) {
   const { accountSid, callSid, sipStatus } = callInfo;

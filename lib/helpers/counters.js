@@ -2,17 +2,17 @@
 
 // The counters keep jambonz's call limits, and never expire. So each call must count exactly once.
 
-const { returnIfExecuted } = require('./catch-and-log');
-const { RECORDED, UNRECORDED } = require('./recorded-scripts');
-const { firstError } = require('./results');
-const { runOnce } = require('./run-once');
-const { scriptOrPlain } = require('./script-refusal');
+const { returnIfExecuted } = require('./shared/catch-and-log');
+const { RECORDED, UNRECORDED } = require('./scripts/recorded-scripts');
+const { firstError } = require('./shared/results');
+const { runOnce } = require('./scripts/run-once');
+const { scriptOrPlain } = require('./scripts/script-refusal');
 
 /** @typedef {import('./types').Client} Client */
 /** @typedef {import('./types').Logger} Logger */
 /** @typedef {string} Key */
 /** @typedef {number | string} Seconds a duration, which is a string if it comes from the environment */
-/** @typedef {import('./recorded-scripts').CounterScripts} CounterScripts */
+/** @typedef {import('./scripts/recorded-scripts').CounterScripts} CounterScripts */
 
 /** The script could not report an invalid expiry together with the counter, so it gets only valid ones. */
 const VALID_EXPIRY = /^[1-9]\d{0,11}$/;
@@ -45,7 +45,7 @@ function overwriting(client, key, reply) {
 /**
  * @param {Client} client
  * @param {Logger} logger
- * @param {Omit<import('./run-once').Write, 'script'> & {scripts: CounterScripts | undefined}} write
+ * @param {Omit<import('./scripts/run-once').Write, 'script'> & {scripts: CounterScripts | undefined}} write
  */
 function count(client, logger, { scripts, key, args, plain }) {
   if (!overwritesByClient.get(client)?.has(String(key)))

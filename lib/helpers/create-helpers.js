@@ -12,8 +12,8 @@ const {
 const { WAITS_FOR_ANSWER } = require('../options/deadlines');
 const { deleteCall, retrieveCall, updateCallStatus } = require('./calls');
 const { decrKey, decrKeyIfExists, incrKey } = require('./counters');
-const { withHints, logEvents } = require('./log-events');
-const { describeUnknownVariable, unknownVariables } = require('./variables');
+const { withHints, logEvents } = require('./diagnostics/log-events');
+const { describeUnknownVariable, unknownVariables } = require('./diagnostics/variables');
 
 const HELPERS = {
   decrKey,
@@ -21,13 +21,13 @@ const HELPERS = {
   deleteCall,
   incrKey,
   retrieveCall,
-  ...require('./call-lists'),
+  ...require('./list-calls'),
   ...require('./ephemeral-gateways'),
   ...require('./hashes'),
   ...require('./keys'),
   ...require('./lists'),
   ...require('./monitor-set'),
-  ...require('./queues'),
+  ...require('./list-queues'),
   ...require('./sets'),
   ...require('./sorted-sets')
 };

@@ -1,7 +1,7 @@
 'use strict';
 
-const { cleanUp } = require('./clean-up');
-const { firstError } = require('./results');
+const { cleanUp } = require('./multi-step/clean-up');
+const { firstError } = require('./shared/results');
 
 /** The whole entry of a gateway expires after this time, whatever TTL its carriers have requested. */
 const ENTRY_TTL_SECONDS = 7200;

@@ -1,10 +1,10 @@
 'use strict';
 
-const { catchAndLog } = require('./catch-and-log');
-const { RECORDED, UNRECORDED } = require('./recorded-scripts');
-const { isEmpty, isOne, unwrap } = require('./results');
-const { runOnce } = require('./run-once');
-const { scriptOrPlain } = require('./script-refusal');
+const { catchAndLog } = require('./shared/catch-and-log');
+const { RECORDED, UNRECORDED } = require('./scripts/recorded-scripts');
+const { isEmpty, isOne, unwrap } = require('./shared/results');
+const { runOnce } = require('./scripts/run-once');
+const { scriptOrPlain } = require('./scripts/script-refusal');
 
 /**
  * Converts a field value to one argument. An array would otherwise be flattened and shift the following

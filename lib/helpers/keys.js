@@ -1,8 +1,8 @@
 'use strict';
 
-const { catchAndLog } = require('./catch-and-log');
+const { catchAndLog } = require('./shared/catch-and-log');
 const { overwriting } = require('./counters');
-const { isOne } = require('./results');
+const { isOne } = require('./shared/results');
 
 /** @typedef {string} Key */
 /** @typedef {number | string} Seconds a duration, which is a string if it comes from the environment */

@@ -1,6 +1,6 @@
 'use strict';
 
-const { catchAndLog, returnIfExecuted } = require('./catch-and-log');
+const { catchAndLog, returnIfExecuted } = require('./shared/catch-and-log');
 
 /** @typedef {string} ListName */
 

@@ -1,6 +1,6 @@
 'use strict';
 
-const { assertThat } = require('./assertion');
+const { assertThat } = require('./shared/assertion');
 
 /** The monitored sets change only when a server starts or stops, so faster polling is not needed. */
 const MIN_INTERVAL_SECONDS = 10;

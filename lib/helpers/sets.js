@@ -1,6 +1,6 @@
 'use strict';
 
-const { catchAndLog } = require('./catch-and-log');
+const { catchAndLog } = require('./shared/catch-and-log');
 
 /** @typedef {string} SetName */
 

@@ -1,12 +1,12 @@
 'use strict';
 
-const { unwrap } = require('./results');
+const { unwrap } = require('./shared/results');
 const { PIPELINE_SIZE, memberPages } = require('./multi-step/pages');
 const { pipelined } = require('./multi-step/pipelined');
-const { catchAndLog, executedReply } = require('./catch-and-log');
-const { popForNewest } = require('./pending-pops');
-const { RECORDED } = require('./recorded-scripts');
-const { runOnce } = require('./run-once');
+const { catchAndLog, executedReply } = require('./shared/catch-and-log');
+const { popForNewest } = require('./pops/pending-pops');
+const { RECORDED } = require('./scripts/recorded-scripts');
+const { runOnce } = require('./scripts/run-once');
 const { takeMatching } = require('./multi-step/take-matching');
 
 /** @typedef {string} SetName */
@@ -77,7 +77,7 @@ const addToSortedSet = catchAndLog(
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
  * @param {SetName} name
- * @returns {Promise<import('./pending-pops').Taken>}
+ * @returns {Promise<import('./pops/pending-pops').Taken>}
  */
 async function takeFirst(client, logger, name) {
   const membersOf = (/** @type {any} */ [member]) => (member === undefined ? [] : [withoutTimestamp(member)]);

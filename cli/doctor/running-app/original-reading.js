@@ -3,7 +3,7 @@
 // realtimedb-helpers 0.8.21 reads fewer variables than this package, and takes each name and value literally.
 
 const { isIP } = require('node:net');
-const { VARIABLES } = require('../../../lib/helpers/variables');
+const { VARIABLES } = require('../../../lib/helpers/diagnostics/variables');
 const { cleanValue, normalizeNames, readFlag } = require('../../../lib/options/environment/read');
 const { setVariables } = require('../../connection/configuration');
 

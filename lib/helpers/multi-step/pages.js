@@ -1,7 +1,7 @@
 'use strict';
 
 const { markHandled } = require('./run-ahead');
-const { unwrap } = require('../results');
+const { unwrap } = require('../shared/results');
 
 /** @typedef {import('../types').Client} Client */
 /**

@@ -5,7 +5,7 @@
 // there, and on a server without scripts.
 
 const { CALL_SET } = require('../../utils');
-const { refusedScriptsOf, scriptOrPlain } = require('../script-refusal');
+const { refusedScriptsOf, scriptOrPlain } = require('../scripts/script-refusal');
 const { runAhead } = require('./run-ahead');
 
 /** @typedef {import('../types').Client} Client */

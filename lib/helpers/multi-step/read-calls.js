@@ -2,7 +2,7 @@
 
 const { PIPELINE_SIZE, memberPages, scorePages } = require('./pages');
 const { pipelined } = require('./pipelined');
-const { isEmpty, unwrap } = require('../results');
+const { isEmpty, unwrap } = require('../shared/results');
 const { CALL_SET, makeCallKey, makePatternForCallScan } = require('../../utils');
 
 /** @typedef {Record<string, string>} Call */

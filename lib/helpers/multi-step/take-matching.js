@@ -1,7 +1,7 @@
 'use strict';
 
 const { ReplyError } = require('../../errors');
-const { isOne } = require('../results');
+const { isOne } = require('../shared/results');
 const { PIPELINE_SIZE, memberPages } = require('./pages');
 const { pipelined } = require('./pipelined');
 

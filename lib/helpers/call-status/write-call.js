@@ -3,15 +3,15 @@
 // The transaction of `updateCallStatus`. It makes up four of a phone call's nine requests, so it bypasses `multi()`
 // unless the app could notice that. The flags and the errors still come from the code of `multi()`.
 
-const { hasTransformers } = require('../client/api/callbacks');
-const { coreOf } = require('../client/handle');
-const { Pipeline } = require('../client/pipelines/pipeline');
-const { flagsOfTransaction, sendTransaction } = require('../client/pipelines/pipeline-exec');
-const { Redis } = require('../client/redis');
-const { CALL_SET } = require('../utils');
+const { hasTransformers } = require('../../client/api/callbacks');
+const { coreOf } = require('../../client/handle');
+const { Pipeline } = require('../../client/pipelines/pipeline');
+const { flagsOfTransaction, sendTransaction } = require('../../client/pipelines/pipeline-exec');
+const { Redis } = require('../../client/redis');
+const { CALL_SET } = require('../../utils');
 const { appendStorableFields } = require('./storable');
 
-/** @import { Client, Result } from './types' */
+/** @import { Client, Result } from '../types' */
 /**
  * @typedef {object} CallWrite
  * @property {string} key

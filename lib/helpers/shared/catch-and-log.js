@@ -8,11 +8,11 @@
  * @template {any[]} A
  * @template R
  * @template [F=undefined]
- * @param {(client: import('./types').Client, logger: import('./types').Logger, ...args: A) => Promise<R>}
+ * @param {(client: import('../types').Client, logger: import('../types').Logger, ...args: A) => Promise<R>}
  *   work
  * @param {(...args: A) => string} describe names the operation and the key, never a value
  * @param {F} [fallback]
- * @returns {(client: import('./types').Client, logger: import('./types').Logger, ...args: A) => Promise<R |
+ * @returns {(client: import('../types').Client, logger: import('../types').Logger, ...args: A) => Promise<R |
  *   F>}
  */
 function catchAndLog(work, describe, fallback) {
@@ -38,11 +38,11 @@ const executedReply = (error) => (error?.reply instanceof Error ? undefined : er
  * dropping the call, and the apps cannot handle a counter that is undefined.
  * @template {any[]} A
  * @template R
- * @param {(client: import('./types').Client, logger: import('./types').Logger, ...args: A) => Promise<any>}
+ * @param {(client: import('../types').Client, logger: import('../types').Logger, ...args: A) => Promise<any>}
  *   write
- * @param {(reply: any, client: import('./types').Client) => R} toResult
+ * @param {(reply: any, client: import('../types').Client) => R} toResult
  * @param {(...args: A) => string} describe
- * @returns {(client: import('./types').Client, logger: import('./types').Logger, ...args: A) => Promise<R |
+ * @returns {(client: import('../types').Client, logger: import('../types').Logger, ...args: A) => Promise<R |
  *   undefined>}
  */
 function returnIfExecuted(write, toResult, describe) {

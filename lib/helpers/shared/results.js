@@ -1,6 +1,6 @@
 'use strict';
 
-/** @typedef {import('./types').Result} Result */
+/** @typedef {import('../types').Result} Result */
 
 /**
  * EXEC succeeds even if one of its commands fails, for example on a key of the wrong type.

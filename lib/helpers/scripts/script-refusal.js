@@ -3,9 +3,9 @@
 // Decides whether plain commands may replace a script that has failed. They may only if the script is known not to
 // have run, because a proxy that loses its server also replies with an error.
 
-const { coreOf } = require('../client/handle');
+const { coreOf } = require('../../client/handle');
 
-/** @import { Client, Logger } from './types' */
+/** @import { Client, Logger } from '../types' */
 
 /** Redis' own refusals of a script, of its keys or of one of its commands. They may name any user or key. */
 const REFUSAL =

@@ -1,12 +1,12 @@
 'use strict';
 
 const { randomUUID } = require('node:crypto');
-const { catchAndLog } = require('./catch-and-log');
-const { cleanUp } = require('./clean-up');
+const { catchAndLog } = require('./shared/catch-and-log');
+const { cleanUp } = require('./multi-step/clean-up');
 const { PIPELINE_SIZE } = require('./multi-step/pages');
 const { readCalls } = require('./multi-step/read-calls');
 const { purgeDeadCalls } = require('./multi-step/purge-dead-calls');
-const { scriptOrPlain } = require('./script-refusal');
+const { scriptOrPlain } = require('./scripts/script-refusal');
 const { CALL_SET, PURGE_CALLS_LOCK_KEY } = require('../utils');
 
 /**

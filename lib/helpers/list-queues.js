@@ -1,9 +1,9 @@
 'use strict';
 
-const { unwrap } = require('./results');
+const { unwrap } = require('./shared/results');
 const { PIPELINE_SIZE, keyPages } = require('./multi-step/pages');
 const { pipelined } = require('./multi-step/pipelined');
-const { catchAndLog } = require('./catch-and-log');
+const { catchAndLog } = require('./shared/catch-and-log');
 const { makePatternForConferenceScan, makePatternForQueueScan } = require('../utils');
 
 /** @typedef {string} AccountSid */

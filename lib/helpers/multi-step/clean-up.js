@@ -1,7 +1,7 @@
 'use strict';
 
-const { deriveHandle } = require('../client/handle');
-const { clearTimeout, setTimeout } = require('../clock');
+const { deriveHandle } = require('../../client/handle');
+const { clearTimeout, setTimeout } = require('../../clock');
 
 /** A healthy server on a local network replies well within this time. */
 const MAX_WAIT_MS = 100;
@@ -12,10 +12,10 @@ const DEADLINE_MS = 500;
  * Waits briefly for a write that removes expired entries after a read. The result of the read does not depend
  * on it, because a server may refuse writes, or the client may hold them. A refused write ends at once, and
  * the next read tries again.
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
+ * @param {import('../types').Client} client
+ * @param {import('../types').Logger} logger
  * @param {string} helper
- * @param {(client: import('./types').Client) => Promise<unknown>} remove
+ * @param {(client: import('../types').Client) => Promise<unknown>} remove
  * @returns {Promise<void>}
  */
 const cleanUp = (client, logger, helper, remove) =>

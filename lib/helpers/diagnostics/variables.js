@@ -1,8 +1,8 @@
 'use strict';
 
-const { editDistance } = require('../options/check-options');
-const { normalizeNames } = require('../options/environment/read');
-const { TUNING } = require('../options/environment/tuning');
+const { editDistance } = require('../../options/check-options');
+const { normalizeNames } = require('../../options/environment/read');
+const { TUNING } = require('../../options/environment/tuning');
 
 /**
  * The variables that an app reads, and the mode in which each applies.

@@ -15,8 +15,8 @@
 
 const { AsyncResource } = require('node:async_hooks');
 const { randomUUID } = require('node:crypto');
-const { coreOf } = require('../client/handle');
-const { performance } = require('../clock');
+const { coreOf } = require('../../client/handle');
+const { performance } = require('../../clock');
 const {
   isProxyRefusal,
   isRedisRefusal,
@@ -26,8 +26,8 @@ const {
   runPlainInstead
 } = require('./script-refusal');
 
-/** @typedef {import('./types').Client} Client */
-/** @typedef {import('./types').Logger} Logger */
+/** @typedef {import('../types').Client} Client */
+/** @typedef {import('../types').Logger} Logger */
 /**
  * @typedef {object} Write
  * @property {string} [script] one of `RECORDED` in `recorded-scripts.js`; without it, the write is always plain

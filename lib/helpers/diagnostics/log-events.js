@@ -1,12 +1,12 @@
 'use strict';
 
-const { ConnectionError } = require('../errors');
+const { ConnectionError } = require('../../errors');
 
 const LIFECYCLE_EVENTS = ['ready', 'connect', 'reconnecting', 'end'];
 
 /**
  * These warnings are logged as errors, because the app cannot work or will not survive the next fault.
- * @type {Set<import('../..').WarningCode>}
+ * @type {Set<import('../../..').WarningCode>}
  */
 const SEVERE_WARNINGS = new Set([
   'REDIS_IS_SENTINEL',
@@ -34,7 +34,7 @@ const formatDuration = (ms) => {
 };
 
 /**
- * @param {import('../..').FailoverReport} report
+ * @param {import('../../..').FailoverReport} report
  * @returns {string} the old and the new master, the longest wait of a write, and any rejected or lost
  *   commands
  */
@@ -66,8 +66,8 @@ const HINTS = [
 ];
 
 /**
- * @param {import('./types').Logger} logger
- * @returns {import('./types').Logger} a logger that adds each hint once, after the first matching error
+ * @param {import('../types').Logger} logger
+ * @returns {import('../types').Logger} a logger that adds each hint once, after the first matching error
  */
 function withHints(logger) {
   const unusedHints = new Map(HINTS);
@@ -89,7 +89,7 @@ const ERROR_LOG_INTERVAL_MS = 10_000;
  * Logs connection errors, which recur with each attempt: the first one immediately, then one per interval.
  */
 class ErrorLog {
-  /** @param {import('./types').Logger} logger @param {boolean} hasSentinels */
+  /** @param {import('../types').Logger} logger @param {boolean} hasSentinels */
   constructor(logger, hasSentinels) {
     this.hasSentinels = hasSentinels;
     this.logger = logger;
@@ -137,8 +137,8 @@ class ErrorLog {
 /**
  * Logs the events of a client for operators: connections, outages, failovers and warnings.
  *
- * @param {import('./types').EventSource} client
- * @param {import('./types').Logger} logger
+ * @param {import('../types').EventSource} client
+ * @param {import('../types').Logger} logger
  */
 function logEvents(client, logger) {
   const errors = new ErrorLog(logger, Boolean(client.options?.sentinels));

@@ -8,11 +8,11 @@
 // calls resolve as for an empty queue.
 
 const { AsyncResource } = require('node:async_hooks');
-const { coreOf, delayedHandle } = require('../client/handle');
-const { clearInterval, performance, setImmediate, setInterval } = require('../clock');
-const { bytesOf } = require('../connection/encode');
+const { coreOf, delayedHandle } = require('../../client/handle');
+const { clearInterval, performance, setImmediate, setInterval } = require('../../clock');
+const { bytesOf } = require('../../connection/encode');
 
-/** @import { Client } from './types' */
+/** @import { Client } from '../types' */
 /** @typedef {{ members: string[], error?: any }} Taken what a request has removed, and its first error */
 /**
  * Sends the request of a call. A request of several steps calls `onReply` after each of them.

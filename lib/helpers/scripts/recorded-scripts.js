@@ -6,7 +6,7 @@
 // KEYS[1] is the key of the write, and KEYS[2] is the hash of the records. The last two arguments are the slot and
 // the number of the call.
 
-const { IDEMPOTENT, REPLAYABLE, withScriptFlags } = require('../commands/delivery');
+const { IDEMPOTENT, REPLAYABLE, withScriptFlags } = require('../../commands/delivery');
 
 /** The records expire this long after the last new slot. A later retry counts as a new call. */
 const RECORDS_TTL_SECONDS = 3600;
