@@ -10,7 +10,7 @@ const {
   optionsFromEnvironment
 } = require('../options/environment');
 const { WAITS_FOR_ANSWER } = require('../options/deadlines');
-const { deleteCall, retrieveCall, updateCallStatus } = require('./calls');
+const { deleteCall, getCallCount, retrieveCall, updateCallStatus } = require('./calls');
 const { decrKey, decrKeyIfExists, incrKey } = require('./counters');
 const { withHints, logEvents } = require('./diagnostics/log-events');
 const { describeUnknownVariable, unknownVariables } = require('./diagnostics/variables');
@@ -19,14 +19,17 @@ const HELPERS = {
   decrKey,
   decrKeyIfExists,
   deleteCall,
+  getCallCount,
   incrKey,
   retrieveCall,
   ...require('./list-calls'),
+  ...require('./purge-calls'),
   ...require('./ephemeral-gateways'),
   ...require('./hashes'),
   ...require('./keys'),
   ...require('./lists'),
   ...require('./monitor-set'),
+  ...require('./list-conferences'),
   ...require('./list-queues'),
   ...require('./sets'),
   ...require('./sorted-sets')

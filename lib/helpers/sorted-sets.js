@@ -1,5 +1,7 @@
 'use strict';
 
+// jambonz keeps its call queues in sorted sets.
+
 const { unwrap } = require('./shared/results');
 const { PIPELINE_SIZE, memberPages } = require('./multi-step/pages');
 const { pipelined } = require('./multi-step/pipelined');
@@ -7,8 +9,10 @@ const { catchAndLog, executedReply } = require('./shared/catch-and-log');
 const { popForNewest } = require('./pops/pending-pops');
 const { RECORDED } = require('./scripts/recorded-scripts');
 const { runOnce } = require('./scripts/run-once');
+const { scanQueues, withLengths } = require('./multi-step/scan-keys');
 const { takeMatching } = require('./multi-step/take-matching');
 
+/** @import { AccountSid, Glob } from './multi-step/scan-keys' */
 /** @typedef {string} SetName */
 
 /** The default priority sorts after every priority that an app assigns. */
@@ -135,8 +139,22 @@ const sortedSetPositionByPattern = catchAndLog(
   (name) => `sortedSetPositionByPattern: error ranking members of sorted set ${name}`
 );
 
+/**
+ * Resolves to undefined if the scan fails. Unlike `listQueues`, it rejects if the length of a queue cannot be
+ * read, as realtimedb-helpers does.
+ * @param {import('./types').Client} client
+ * @param {import('./types').Logger} logger
+ * @param {AccountSid} accountSid
+ * @param {Glob} [glob]
+ */
+async function listSortedSets(client, logger, accountSid, glob) {
+  const keys = await scanQueues(client, logger, 'listSortedSets', accountSid, glob);
+  return keys && withLengths(client, 'zcard', keys);
+}
+
 module.exports = {
   addToSortedSet,
+  listSortedSets,
   retrieveByPatternSortedSet,
   retrieveFromSortedSet,
   sortedSetLength,
