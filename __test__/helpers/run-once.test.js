@@ -168,7 +168,8 @@ describe("after the app's machine has been reverted to a snapshot", () => {
 
       await revert(app);
       assert.equal(await app.retrieveFromSortedSet('q'), 'a');
-      app.proxy.plannedReset = LOST_REPLY;
+      // After a reconnection, `waitReplicas` would wait ten seconds for a replica.
+      if (!options.waitReplicas) app.proxy.plannedReset = LOST_REPLY;
       assert.equal(Number(await app.incrKey('n')), 5);
       for (const key of await app.recordKeys()) assert.ok((await app.server.cli('TTL', key)) > 3000);
     });

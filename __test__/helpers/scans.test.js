@@ -20,6 +20,7 @@ const failure = new Error('scan failed');
  * rejection.
  */
 class ScriptedClient {
+  options = {};
   batches = [];
   removed = [];
   sent = [];

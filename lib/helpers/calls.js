@@ -54,12 +54,12 @@ function describeWrite(lifetimes, callInfo, serviceUrl) {
 /**
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
- * @param {import('./types').CallLifetimes} lifetimes
+ * @param {import('./types').State} state
  * @param {any} callInfo
  * @param {string} [serviceUrl]
  * @returns {Promise<boolean>}
  */
-async function updateCallStatus(client, logger, lifetimes, callInfo, serviceUrl) {
+async function updateCallStatus(client, logger, { lifetimes }, callInfo, serviceUrl) {
   // This is outside `try`, so a missing callInfo rejects, as in realtimedb-helpers. Other errors resolve to
   // false.
   const { callSid } = callInfo;

@@ -5,11 +5,11 @@
 const { returnIfExecuted } = require('./shared/catch-and-log');
 const { RECORDED, UNRECORDED } = require('./scripts/recorded-scripts');
 const { firstError } = require('./shared/results');
-const { runOnce } = require('./scripts/run-once');
 const { scriptOrPlain } = require('./scripts/script-refusal');
 
 /** @typedef {import('./types').Client} Client */
 /** @typedef {import('./types').Logger} Logger */
+/** @typedef {import('./types').State} State */
 /** @typedef {string} Key */
 /** @typedef {number | string} Seconds a duration, which is a string if it comes from the environment */
 /** @typedef {import('./scripts/recorded-scripts').CounterScripts} CounterScripts */
@@ -18,44 +18,17 @@ const { scriptOrPlain } = require('./scripts/script-refusal');
 const VALID_EXPIRY = /^[1-9]\d{0,11}$/;
 
 /**
- * The last pending `addKey` or `deleteKey` of each key, or the last pending count behind one.
- * @type {WeakMap<Client, Map<string, Promise<unknown>>>}
- */
-const overwritesByClient = new WeakMap();
-
-/**
- * Tells the counters of a write that replaces the value of a key.
- * @template T
  * @param {Client} client
- * @param {unknown} key
- * @param {Promise<T>} reply to the write
- * @returns {Promise<T>}
- */
-function overwriting(client, key, reply) {
-  const name = String(key);
-  const overwrites = overwritesByClient.get(client) ?? new Map();
-  overwritesByClient.set(client, overwrites.set(name, reply));
-
-  const forget = () => overwrites.get(name) === reply && overwrites.delete(name);
-  // A stub in an app's test may return no promise.
-  Promise.resolve(reply).then(forget, forget);
-  return reply;
-}
-
-/**
- * @param {Client} client
- * @param {Logger} logger
+ * @param {State} state
  * @param {Omit<import('./scripts/run-once').Write, 'script'> & {scripts: CounterScripts | undefined}} write
  */
-function count(client, logger, { scripts, key, args, plain }) {
-  if (!overwritesByClient.get(client)?.has(String(key)))
-    return runOnce(client, logger, { script: scripts?.usual, key, args, plain });
+function count(client, { records, overwrites }, { scripts, key, args, plain }) {
+  if (!overwrites.has(key)) return records.runOnce(client, { script: scripts?.usual, key, args, plain });
 
   // If this call counts again, the calls behind it must do so too.
-  return overwriting(
-    client,
+  return overwrites.track(
     key,
-    runOnce(client, logger, { script: scripts?.afterOverwrite, key, args, plain })
+    records.runOnce(client, { script: scripts?.afterOverwrite, key, args, plain })
   );
 }
 
@@ -88,17 +61,17 @@ async function incrementInTransaction(client, logger, key, expires) {
 /**
  * A script makes EXISTS and DECR atomic. Without one, the counter can expire between them and restart at -1.
  * @param {Client} client
- * @param {Logger} logger
+ * @param {State} state
  * @param {Key} key
  * @param {boolean} [isEvalRefused]
  */
-function decrementIfExists(client, logger, key, isEvalRefused) {
+function decrementIfExists(client, state, key, isEvalRefused) {
   const plain = async () => {
     const found = await client.exists(key);
     return Number(found) === 0 ? found : client.decr(key);
   };
   if (isEvalRefused) return plain();
-  return scriptOrPlain(client, logger, {
+  return scriptOrPlain(client, state.scripts, {
     script: UNRECORDED.decrementIfExists,
     keys: [key],
     args: [],
@@ -107,9 +80,15 @@ function decrementIfExists(client, logger, key, isEvalRefused) {
 }
 
 const incrKey = returnIfExecuted(
-  (client, logger, /** @type {Key} */ key, /** @type {Seconds} */ expires = 0) => {
+  (
+    client,
+    logger,
+    /** @type {State} */ state,
+    /** @type {Key} */ key,
+    /** @type {Seconds} */ expires = 0
+  ) => {
     if (!expires)
-      return count(client, logger, {
+      return count(client, state, {
         scripts: RECORDED.increment,
         key,
         args: [],
@@ -118,26 +97,26 @@ const incrKey = returnIfExecuted(
 
     const scripts = VALID_EXPIRY.test(String(expires)) ? RECORDED.incrementAndExpire : undefined;
     const plain = () => incrementInTransaction(client, logger, key, expires);
-    return count(client, logger, { scripts, key, args: [String(expires)], plain });
+    return count(client, state, { scripts, key, args: [String(expires)], plain });
   },
   toCounter,
-  (key) => `incrKey: error incrementing ${key}`
+  (_state, key) => `incrKey: error incrementing ${key}`
 );
 
 const decrKey = returnIfExecuted(
-  (client, logger, /** @type {Key} */ key) =>
-    count(client, logger, { scripts: RECORDED.decrement, key, args: [], plain: () => client.decr(key) }),
+  (client, _logger, /** @type {State} */ state, /** @type {Key} */ key) =>
+    count(client, state, { scripts: RECORDED.decrement, key, args: [], plain: () => client.decr(key) }),
   toCounter,
-  (key) => `decrKey: error decrementing ${key}`
+  (_state, key) => `decrKey: error decrementing ${key}`
 );
 
 const decrKeyIfExists = returnIfExecuted(
-  (client, logger, /** @type {Key} */ key) => {
-    const plain = (isEvalRefused = false) => decrementIfExists(client, logger, key, isEvalRefused);
-    return count(client, logger, { scripts: RECORDED.decrementIfExists, key, args: [], plain });
+  (client, _logger, /** @type {State} */ state, /** @type {Key} */ key) => {
+    const plain = (isEvalRefused = false) => decrementIfExists(client, state, key, isEvalRefused);
+    return count(client, state, { scripts: RECORDED.decrementIfExists, key, args: [], plain });
   },
   toCounter,
-  (key) => `decrKeyIfExists: error decrementing ${key}`
+  (_state, key) => `decrKeyIfExists: error decrementing ${key}`
 );
 
-module.exports = { decrKey, decrKeyIfExists, incrKey, overwriting };
+module.exports = { decrKey, decrKeyIfExists, incrKey };

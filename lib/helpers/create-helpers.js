@@ -10,30 +10,43 @@ const {
   optionsFromEnvironment
 } = require('../options/environment');
 const { WAITS_FOR_ANSWER } = require('../options/deadlines');
-const { deleteCall, getCallCount, retrieveCall, updateCallStatus } = require('./calls');
-const { decrKey, decrKeyIfExists, incrKey } = require('./counters');
 const { withHints, logEvents } = require('./diagnostics/log-events');
 const { describeUnknownVariable, unknownVariables } = require('./diagnostics/variables');
+const { PendingPops } = require('./pops/pending-pops');
+const { Overwrites } = require('./scripts/overwrites');
+const { Records } = require('./scripts/run-once');
+const { ScriptPolicy } = require('./scripts/script-policy');
 
+/** Each helper is a function `(client, logger, ...args)`. */
 const HELPERS = {
-  decrKey,
-  decrKeyIfExists,
-  deleteCall,
-  getCallCount,
-  incrKey,
-  retrieveCall,
-  ...require('./list-calls'),
-  ...require('./purge-calls'),
+  ...require('./calls'),
+  ...require('./counters'),
   ...require('./ephemeral-gateways'),
   ...require('./hashes'),
   ...require('./keys'),
-  ...require('./lists'),
-  ...require('./monitor-set'),
+  ...require('./list-calls'),
   ...require('./list-conferences'),
   ...require('./list-queues'),
+  ...require('./lists'),
+  ...require('./monitor-set'),
+  ...require('./purge-calls'),
   ...require('./sets'),
   ...require('./sorted-sets')
 };
+
+/** These helpers get the state of their helpers object as their third argument. */
+const STATEFUL_HELPERS = new Set([
+  'addKey',
+  'createHash',
+  'decrKey',
+  'decrKeyIfExists',
+  'deleteKey',
+  'incrKey',
+  'purgeCalls',
+  'retrieveByPatternSortedSet',
+  'retrieveFromSortedSet',
+  'updateCallStatus'
+]);
 
 /** What distinguishes the client of the helpers from `new Redis()`. */
 const CLIENT_DEFAULTS = { [WAITS_FOR_ANSWER]: true };
@@ -55,10 +68,21 @@ const REJECTING_HELPERS = [
  * @returns {Record<string, (...args: any[]) => any>}
  */
 function bindHelpers(client, logger, lifetimes) {
+  const scripts = new ScriptPolicy(logger);
+  /** @type {import('./types').State} */
+  const state = {
+    lifetimes,
+    scripts,
+    records: new Records(client, scripts),
+    overwrites: new Overwrites(),
+    pops: new PendingPops()
+  };
+
   /** @type {Record<string, (...args: any[]) => any>} */
-  const bound = { updateCallStatus: updateCallStatus.bind(null, client, logger, lifetimes) };
+  const bound = {};
   for (const [name, helper] of Object.entries(HELPERS)) {
-    bound[name] = /** @type {Function} */ (helper).bind(null, client, logger);
+    const leading = STATEFUL_HELPERS.has(name) ? [client, logger, state] : [client, logger];
+    bound[name] = /** @type {Function} */ (helper).bind(null, ...leading);
   }
   return bound;
 }

@@ -3,7 +3,6 @@
 const { catchAndLog } = require('./shared/catch-and-log');
 const { RECORDED, UNRECORDED } = require('./scripts/recorded-scripts');
 const { isEmpty, isOne, unwrap } = require('./shared/results');
-const { runOnce } = require('./scripts/run-once');
 const { scriptOrPlain } = require('./scripts/script-refusal');
 
 /**
@@ -19,29 +18,31 @@ const asArgument = (value) => (Buffer.isBuffer(value) ? value : String(value ?? 
  *
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
+ * @param {import('./types').State} state
  * @param {string} key
  * @param {Record<string, any> | string} obj a string becomes one field per character, as some tests of the
  *   apps expect
  * @param {number | string} [expiry] seconds
  * @returns {Promise<boolean>}
  */
-function createHash(client, logger, key, obj, expiry = 0) {
+function createHash(client, logger, state, key, obj, expiry = 0) {
   const fields = [];
   for (const field of Object.keys(obj)) {
     const value = /** @type {any} */ (obj)[field];
     if (value !== null) fields.push(field, asArgument(value));
   }
-  return createIfMissing(client, logger, key, expiry || '', fields);
+  return createIfMissing(client, logger, state, key, expiry || '', fields);
 }
 
 /**
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
+ * @param {import('./types').State} state
  * @param {string} key
  * @param {number | string} expiry
  * @param {any[]} fields
  */
-async function createIfMissing(client, logger, key, expiry, fields) {
+async function createIfMissing(client, logger, { records, scripts }, key, expiry, fields) {
   if (!fields.length) return false;
   try {
     const args = [expiry, ...fields];
@@ -49,13 +50,13 @@ async function createIfMissing(client, logger, key, expiry, fields) {
     const plain = (isEvalRefused = false) =>
       isEvalRefused
         ? inTransaction()
-        : scriptOrPlain(client, logger, {
+        : scriptOrPlain(client, scripts, {
             script: UNRECORDED.createHash,
             keys: [key],
             args,
             plain: inTransaction
           });
-    const created = isOne(await runOnce(client, logger, { script: RECORDED.createHash, key, args, plain }));
+    const created = isOne(await records.runOnce(client, { script: RECORDED.createHash, key, args, plain }));
     if (!created) logger.info(`createHash: ${key} already exists`);
     return created;
   } catch (err) {

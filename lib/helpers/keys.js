@@ -1,9 +1,9 @@
 'use strict';
 
 const { catchAndLog } = require('./shared/catch-and-log');
-const { overwriting } = require('./counters');
 const { isOne } = require('./shared/results');
 
+/** @typedef {import('./types').State} State */
 /** @typedef {string} Key */
 /** @typedef {number | string} Seconds a duration, which is a string if it comes from the environment */
 
@@ -13,9 +13,15 @@ const retrieveKey = catchAndLog(
 );
 
 const addKey = catchAndLog(
-  (client, _logger, /** @type {Key} */ key, /** @type {any} */ value, /** @type {Seconds} */ expires = 0) =>
-    overwriting(client, key, expires ? client.set(key, value, 'EX', expires) : client.set(key, value)),
-  (key) => `addKey: error writing ${key}`
+  (
+    client,
+    _logger,
+    /** @type {State} */ state,
+    /** @type {Key} */ key,
+    /** @type {any} */ value,
+    /** @type {Seconds} */ expires = 0
+  ) => state.overwrites.track(key, expires ? client.set(key, value, 'EX', expires) : client.set(key, value)),
+  (_state, key) => `addKey: error writing ${key}`
 );
 
 // One command sets both the value and the expiry. With two commands, a crash between them would leave
@@ -27,8 +33,9 @@ const addKeyNx = catchAndLog(
 );
 
 const deleteKey = catchAndLog(
-  async (client, _logger, /** @type {Key} */ key) => isOne(await overwriting(client, key, client.del(key))),
-  (key) => `deleteKey: error deleting ${key}`,
+  async (client, _logger, /** @type {State} */ state, /** @type {Key} */ key) =>
+    isOne(await state.overwrites.track(key, client.del(key))),
+  (_state, key) => `deleteKey: error deleting ${key}`,
   false
 );
 

@@ -18,11 +18,11 @@ return redis.call('DEL', KEYS[1])`;
 
 /**
  * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
+ * @param {import('./scripts/script-policy').ScriptPolicy} scripts
  * @param {string} token
  */
-const releaseLock = (client, logger, token) =>
-  scriptOrPlain(client, logger, {
+const releaseLock = (client, scripts, token) =>
+  scriptOrPlain(client, scripts, {
     script: RELEASE_LOCK,
     keys: [PURGE_CALLS_LOCK_KEY],
     args: [token],
@@ -32,17 +32,18 @@ const releaseLock = (client, logger, token) =>
 /**
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
+ * @param {import('./types').State} state
  * @returns {Promise<number | undefined>} undefined if another process is purging
  */
-async function purgeCalls(client, logger) {
+async function purgeCalls(client, logger, { scripts }) {
   const token = randomUUID();
   let count = 0;
   try {
     if (!(await client.set(PURGE_CALLS_LOCK_KEY, token, 'EX', LOCK_TTL_SECONDS, 'NX'))) return undefined;
-    const { purged, error } = await purgeDeadCalls(client, logger);
+    const { purged, error } = await purgeDeadCalls(client, scripts);
     count = purged;
     if (error) logger.error(error, 'purgeCalls: error scanning the set of calls');
-    await releaseLock(client, logger, token);
+    await releaseLock(client, scripts, token);
   } catch (err) {
     logger.error(err, 'purgeCalls: error acquiring or releasing the lock');
   }

@@ -6,9 +6,7 @@ const { unwrap } = require('./shared/results');
 const { PIPELINE_SIZE, memberPages } = require('./multi-step/pages');
 const { pipelined } = require('./multi-step/pipelined');
 const { catchAndLog, executedReply } = require('./shared/catch-and-log');
-const { popForNewest } = require('./pops/pending-pops');
 const { RECORDED } = require('./scripts/recorded-scripts');
-const { runOnce } = require('./scripts/run-once');
 const { scanQueues, withLengths } = require('./multi-step/scan-keys');
 const { takeMatching } = require('./multi-step/take-matching');
 
@@ -80,15 +78,16 @@ const addToSortedSet = catchAndLog(
  * would pop a second call, and drop the first.
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
+ * @param {import('./types').State} state
  * @param {SetName} name
  * @returns {Promise<import('./pops/pending-pops').Taken>}
  */
-async function takeFirst(client, logger, name) {
+async function takeFirst(client, logger, { records }, name) {
   const membersOf = (/** @type {any} */ [member]) => (member === undefined ? [] : [withoutTimestamp(member)]);
   try {
     const plain = () => client.zpopmin(name);
     return {
-      members: membersOf(await runOnce(client, logger, { script: RECORDED.pop, key: name, args: [], plain }))
+      members: membersOf(await records.runOnce(client, { script: RECORDED.pop, key: name, args: [], plain }))
     };
   } catch (error) {
     logger.error(error, `retrieveFromSortedSet: error popping from sorted set ${name}`);
@@ -99,11 +98,14 @@ async function takeFirst(client, logger, name) {
 /**
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
+ * @param {import('./types').State} state
  * @param {SetName} name
  * @returns {Promise<string | undefined>}
  */
-async function retrieveFromSortedSet(client, logger, name) {
-  const [item] = await popForNewest(client, [name], (handle) => takeFirst(handle, logger, name));
+async function retrieveFromSortedSet(client, logger, state, name) {
+  const [item] = await state.pops.popForNewest(client, [name], (handle) =>
+    takeFirst(handle, logger, state, name)
+  );
   return item;
 }
 
@@ -117,11 +119,12 @@ const sortedSetLength = catchAndLog(
  * removed.
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
+ * @param {import('./types').State} state
  * @param {SetName} name
  * @param {string} pattern
  */
-async function retrieveByPatternSortedSet(client, logger, name, pattern) {
-  const members = await popForNewest(client, [name, pattern], async (handle, onReply) => {
+async function retrieveByPatternSortedSet(client, logger, state, name, pattern) {
+  const members = await state.pops.popForNewest(client, [name, pattern], async (handle, onReply) => {
     const taken = await takeMatching(handle, name, pattern, onReply);
     if (taken.error)
       logger.error(taken.error, `retrieveByPatternSortedSet: error removing from sorted set ${name}`);

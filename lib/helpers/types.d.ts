@@ -1,4 +1,9 @@
-// The client interface that the helpers use.
+// The client interface that the helpers use, and their state.
+
+import type { PendingPops } from './pops/pending-pops';
+import type { Overwrites } from './scripts/overwrites';
+import type { Records } from './scripts/run-once';
+import type { ScriptPolicy } from './scripts/script-policy';
 
 type Args = unknown[];
 type Hash = Record<string, string>;
@@ -34,7 +39,13 @@ export interface Batch {
 }
 
 export interface Client {
-  options: { keyPrefix?: string | Buffer; reconnectOnError?: unknown; stringNumbers?: boolean };
+  options: {
+    keyPrefix?: string | Buffer;
+    reconnectOnError?: unknown;
+    stringNumbers?: boolean;
+    waitReplicas?: number;
+    waitTimeout?: number;
+  };
   incr(...args: Args): Promise<number>;
   decr(...args: Args): Promise<number>;
   del(...args: Args): Promise<number>;
@@ -77,4 +88,13 @@ export interface CallLifetimes {
   ringing: number;
   /** The TTL of a call in seconds, once its SIP status is 200 or higher. */
   final: number;
+}
+
+/** All that one helpers object keeps between its calls. `create-helpers.js` creates it. */
+export interface State {
+  lifetimes: CallLifetimes;
+  scripts: ScriptPolicy;
+  records: Records;
+  overwrites: Overwrites;
+  pops: PendingPops;
 }

@@ -5,10 +5,11 @@
 // there, and on a server without scripts.
 
 const { CALL_SET } = require('../../utils');
-const { refusedScriptsOf, scriptOrPlain } = require('../scripts/script-refusal');
+const { scriptOrPlain } = require('../scripts/script-refusal');
 const { runAhead } = require('./run-ahead');
 
 /** @typedef {import('../types').Client} Client */
+/** @typedef {import('../scripts/script-policy').ScriptPolicy} ScriptPolicy */
 /** @typedef {[first: number, last: number]} Ranks */
 /** @typedef {{ purged: number, error?: unknown }} Progress */
 
@@ -57,15 +58,15 @@ return purged`;
 /**
  * A call whose key cannot be checked keeps its entry.
  * @param {Client} client
- * @param {import('../types').Logger} logger
+ * @param {ScriptPolicy} scripts
  * @returns {Promise<Progress>} the number of removed entries, and the first error if there was one
  */
-async function purgeDeadCalls(client, logger) {
+async function purgeDeadCalls(client, scripts) {
   /** @type {Progress} */
   const progress = { purged: 0 };
   try {
-    const isComplete = await purgeByRank(client, progress);
-    if (!isComplete) await purgeWithDeclaredKeys(client, logger, progress);
+    const isComplete = await purgeByRank(client, scripts, progress);
+    if (!isComplete) await purgeWithDeclaredKeys(client, scripts, progress);
   } catch (error) {
     progress.error ??= error;
   }
@@ -74,38 +75,40 @@ async function purgeDeadCalls(client, logger) {
 
 /**
  * @param {Client} client
+ * @param {ScriptPolicy} scripts
  * @param {Progress} progress
- * @returns {Promise<boolean>} false if the server has refused the script, or its access to a key
+ * @returns {Promise<boolean>} false if this purge must use the second method
  */
-async function purgeByRank(client, progress) {
-  if (refusedScriptsOf(client).has(PURGE_BY_RANK)) return false;
+async function purgeByRank(client, scripts, progress) {
+  if (scripts.isRefused(PURGE_BY_RANK)) return false;
 
-  let isRefused = false;
+  // The error may pass, so the next purge tries this script again.
+  let hasFallenBack = false;
   const purgePage = async (/** @type {Ranks} */ ranks) => {
-    if (isRefused) return 0;
+    if (hasFallenBack) return 0;
     try {
       const reply = await client.eval(PURGE_BY_RANK, 1, CALL_SET, CALL_SET, ...ranks);
       const [purged, failed] = /** @type {unknown[]} */ (reply).map(Number);
-      if (failed === 1) isRefused = true;
+      if (failed === 1) hasFallenBack = true;
       return purged;
     } catch (/** @type {any} */ error) {
       if (error.name !== 'ReplyError') throw error;
-      isRefused = true;
+      hasFallenBack = true;
       return 0;
     }
   };
 
   const pages = pagesFromTheEnd(Number(await client.zcard(CALL_SET)));
   for await (const purged of runAhead(pages, SCRIPTS_IN_FLIGHT, purgePage)) progress.purged += purged;
-  return !isRefused;
+  return !hasFallenBack;
 }
 
 /**
  * @param {Client} client
- * @param {import('../types').Logger} logger
+ * @param {ScriptPolicy} scripts
  * @param {Progress} progress
  */
-async function purgeWithDeclaredKeys(client, logger, progress) {
+async function purgeWithDeclaredKeys(client, scripts, progress) {
   for (const ranks of pagesFromTheEnd(Number(await client.zcard(CALL_SET)))) {
     const keys = await client.zrange(CALL_SET, ...ranks);
     const pipeline = client.pipeline();
@@ -120,7 +123,7 @@ async function purgeWithDeclaredKeys(client, logger, progress) {
     }
 
     if (expired.length === 0) continue;
-    const purged = await scriptOrPlain(client, logger, {
+    const purged = await scriptOrPlain(client, scripts, {
       script: PURGE_DECLARED_KEYS,
       keys: [CALL_SET, ...expired],
       args: expired,

@@ -42,7 +42,7 @@ const MAX_JOINED_TOGETHER = 1000;
  * @param {Client} client
  */
 function ticksUntilLate(client) {
-  const { waitReplicas, waitTimeout } = coreOf(client).options;
+  const { waitReplicas, waitTimeout = 0 } = client.options;
   return (LATE_MS + (waitReplicas ? 2 * waitTimeout : 0)) / TICK_MS;
 }
 
@@ -181,6 +181,9 @@ const databaseOf = (client) => coreOf(client).router.database;
 /** @type {(client: Client, take: Take) => Promise<string[]>} */
 const takeAlone = async (client, take) => (await take(client, () => undefined)).members;
 
+/** @type {(argument: unknown) => argument is string | Buffer} */
+const isText = (argument) => typeof argument === 'string' || Buffer.isBuffer(argument);
+
 /** The pending calls of one helpers object. */
 class PendingPops {
   /** @type {Map<string, SameCalls>} */
@@ -189,10 +192,27 @@ class PendingPops {
   #timer;
 
   /**
+   * Takes members from a queue, with its own request or with a late one of an earlier call.
+   * @param {Client} client
+   * @param {unknown[]} args the queue, and the pattern if there is one
+   * @param {Take} take
+   * @returns {Promise<string[]>}
+   */
+  popForNewest(client, args, take) {
+    if (!args.every(isText)) return takeAlone(client, take);
+
+    const database = databaseOf(client);
+    const id = JSON.stringify([database, args.map(bytesOf)]);
+    return new Promise((resolve, reject) =>
+      this.#add(id, { client, database, take, startedAt: performance.now(), resolve, reject })
+    );
+  }
+
+  /**
    * @param {string} id identifies the arguments
    * @param {Call} call
    */
-  add(id, call) {
+  #add(id, call) {
     const calls = this.#byArguments.get(id) ?? new SameCalls(call.client, () => this.#byArguments.delete(id));
     this.#byArguments.set(id, calls);
     this.#timer ??= setInterval(() => this.#tick(), TICK_MS).unref();
@@ -207,30 +227,4 @@ class PendingPops {
   }
 }
 
-/** @type {WeakMap<Client, PendingPops>} */
-const popsByClient = new WeakMap();
-
-/** @type {(argument: unknown) => argument is string | Buffer} */
-const isText = (argument) => typeof argument === 'string' || Buffer.isBuffer(argument);
-
-/**
- * Takes members from a queue, with its own request or with a late one of an earlier call.
- * @param {Client} client
- * @param {unknown[]} args the queue, and the pattern if there is one
- * @param {Take} take
- * @returns {Promise<string[]>}
- */
-function popForNewest(client, args, take) {
-  if (!args.every(isText)) return takeAlone(client, take);
-
-  const pops = popsByClient.get(client) ?? new PendingPops();
-  popsByClient.set(client, pops);
-
-  const database = databaseOf(client);
-  const id = JSON.stringify([database, args.map(bytesOf)]);
-  return new Promise((resolve, reject) =>
-    pops.add(id, { client, database, take, startedAt: performance.now(), resolve, reject })
-  );
-}
-
-module.exports = { popForNewest };
+exports.PendingPops = PendingPops;

@@ -15,19 +15,16 @@
 
 const { AsyncResource } = require('node:async_hooks');
 const { randomUUID } = require('node:crypto');
-const { coreOf } = require('../../client/handle');
 const { performance } = require('../../clock');
 const {
   isProxyRefusal,
   isRedisRefusal,
   mayBeRefusal,
-  refusedScriptsOf,
   refusesEval,
   runPlainInstead
 } = require('./script-refusal');
 
 /** @typedef {import('../types').Client} Client */
-/** @typedef {import('../types').Logger} Logger */
 /**
  * @typedef {object} Write
  * @property {string} [script] one of `RECORDED` in `recorded-scripts.js`; without it, the write is always plain
@@ -57,7 +54,7 @@ const isLateCopy = (reply) => Array.isArray(reply) && reply.length === 1 && Stri
 /** The records of one helpers object. */
 class Records {
   #client;
-  #logger;
+  #scripts;
   #key = newKey();
   #lastNumber = 0;
   #lastSlot = 0;
@@ -65,8 +62,6 @@ class Records {
   /** @type {number[]} */
   #freeSlots = [];
   #pendingScripts = 0;
-  /** The server refuses the script, so all further writes are plain. */
-  #isRefused = false;
   /**
    * The plain writes that must not overtake those of the pending scripts, which the server will refuse too.
    * @type {Array<() => void>}
@@ -75,24 +70,25 @@ class Records {
 
   /**
    * @param {Client} client
-   * @param {Logger} logger
+   * @param {import('./script-policy').ScriptPolicy} scripts
    */
-  constructor(client, logger) {
+  constructor(client, scripts) {
     this.#client = client;
-    this.#logger = logger;
+    this.#scripts = scripts;
   }
 
   /**
    * @param {Client} client may have a deadline of its own
    * @param {Write} write
-   * @returns {Promise<unknown>}
+   * @returns {Promise<unknown>} the result of the script, or the reply to the plain write
    */
-  run(client, write) {
+  runOnce(client, write) {
     const { script, key, plain } = write;
+    const { areRecordsDenied } = this.#scripts;
     // The client would flatten an array, and so shift the keys of the script.
-    if (script !== undefined && !this.#isRefused && !Array.isArray(key))
+    if (script !== undefined && !areRecordsDenied && !Array.isArray(key))
       return this.#runScript(client, script, write);
-    if (!this.#isRefused || this.#pendingScripts === 0) return plain();
+    if (!areRecordsDenied || this.#pendingScripts === 0) return plain();
     return new Promise((resolve) => this.#waiting.push(AsyncResource.bind(() => resolve(plain()))));
   }
 
@@ -109,20 +105,21 @@ class Records {
     try {
       const reply = await client.eval(script, 2, key, records, args, slot, number);
       if (isLateCopy(reply)) return this.#runWithNewRecords(client, script, write, records);
-      return this.#resultOf(reply, script);
+      return this.#resultOf(reply);
     } catch (/** @type {any} */ error) {
       if (isLateCopy(error?.reply)) return this.#runWithNewRecords(client, script, write, records);
       const probe = () => client.eval(script, 2, key, records, slot, NUMBER_OF_PROBE);
       if (isRedisRefusal(error) || (await isProxyRefusal(client, error, key, probe)))
         return runPlainInstead(
           () => plain(refusesEval(error)),
-          () => this.#stopRecording(script, error)
+          () => this.#stopRecording(error)
         );
-      if (error?.reply !== undefined) error.reply = this.#resultOf(error.reply, script);
+      if (error?.reply !== undefined) error.reply = this.#resultOf(error.reply);
       throw error;
     } finally {
       if (slot > 0) this.#freeSlots.push(slot);
-      if (--this.#pendingScripts === 0 && this.#isRefused) for (const send of this.#waiting.splice(0)) send();
+      if (--this.#pendingScripts === 0 && this.#scripts.areRecordsDenied)
+        for (const send of this.#waiting.splice(0)) send();
     }
   }
 
@@ -148,51 +145,25 @@ class Records {
     return 0;
   }
 
-  /**
-   * @param {unknown} reply is `QUEUED` after `multi({ pipeline: false })`
-   * @param {string} script
-   */
-  #resultOf(reply, script) {
+  /** @param {unknown} reply to the script, which is `QUEUED` after `multi({ pipeline: false })` */
+  #resultOf(reply) {
     if (!Array.isArray(reply)) return reply;
     const [result, stored] = reply;
-    if (mayBeRefusal(stored)) this.#stopRecording(script, stored, true);
+    if (mayBeRefusal(stored)) this.#stopRecording(stored, true);
     return result;
   }
 
   /**
-   * @param {string} script
    * @param {Error} refusal
    * @param {boolean} [isCreated] whether a script may have created the key
    */
-  #stopRecording(script, refusal, isCreated = false) {
+  #stopRecording(refusal, isCreated = false) {
     // If the ACL denies EXPIRE, the key would stay for ever. The scripts that are still pending run before DEL.
-    if (isCreated && !this.#isRefused) this.#client.del(this.#key).catch(() => undefined);
-    this.#isRefused = true;
-
-    const line =
-      `redis: the server refuses a script on the key ${RECORDS_PREFIX}* (${refusal.message}). Until the app restarts, ` +
-      'the helpers send plain commands, so a lost connection can make a counter count twice';
-    refusedScriptsOf(this.#client).add(this.#logger, script, refusal, line);
+    if (isCreated && !this.#scripts.areRecordsDenied) this.#client.del(this.#key).catch(() => undefined);
+    this.#scripts.denyRecords(refusal);
   }
 }
 
-/** @type {WeakMap<object, Records>} */
-const recordsByCore = new WeakMap();
-
-/**
- * @param {Client} client
- * @param {Logger} logger
- * @param {Write} write
- * @returns {Promise<unknown>} the result of the script, or the reply to the plain write
- */
-function runOnce(client, logger, write) {
-  const core = coreOf(client);
-  let records = recordsByCore.get(core);
-  if (records === undefined) {
-    records = new Records(client, logger);
-    recordsByCore.set(core, records);
-  }
-  return records.run(client, write);
-}
-
-module.exports = { RECORDS_PREFIX, RECORD_COMMANDS, runOnce };
+exports.RECORDS_PREFIX = RECORDS_PREFIX;
+exports.RECORD_COMMANDS = RECORD_COMMANDS;
+exports.Records = Records;

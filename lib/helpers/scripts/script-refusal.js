@@ -3,9 +3,7 @@
 // Decides whether plain commands may replace a script that has failed. They may only if the script is known not to
 // have run, because a proxy that loses its server also replies with an error.
 
-const { coreOf } = require('../../client/handle');
-
-/** @import { Client, Logger } from '../types' */
+/** @import { Client } from '../types' */
 
 /** Redis' own refusals of a script, of its keys or of one of its commands. They may name any user or key. */
 const REFUSAL =
@@ -26,48 +24,6 @@ const LUA_ERROR = /\buser_script\b/;
 
 /** @param {Error} refusal */
 const refusesEval = (refusal) => REFUSAL_OF_EVAL.test(refusal.message);
-
-/** The scripts that the helpers have given up, because plain commands have worked in their place. */
-class RefusedScripts {
-  /** @type {Set<string>} */
-  #scripts = new Set();
-  #isEvalRefused = false;
-  #isLogged = false;
-
-  /** @param {string} script */
-  has(script) {
-    return this.#isEvalRefused || this.#scripts.has(script);
-  }
-
-  /**
-   * @param {Logger} logger
-   * @param {string} script
-   * @param {Error} refusal
-   * @param {string} [line] is logged for the first refusal
-   */
-  add(logger, script, refusal, line = describeRefusal(refusal)) {
-    this.#scripts.add(script);
-    this.#isEvalRefused ||= refusesEval(refusal);
-    if (this.#isLogged) return;
-    this.#isLogged = true;
-    logger.info(line);
-  }
-}
-
-/** @param {Error} refusal */
-const describeRefusal = ({ message }) =>
-  `redis: the server refuses a script (${message}). Until the app restarts, the helpers send plain commands ` +
-  "instead. If the counters' scripts are refused too, a lost connection can make a counter count twice";
-
-/** @type {WeakMap<object, RefusedScripts>} */
-const refusedByCore = new WeakMap();
-
-/** @param {Client} client */
-function refusedScriptsOf(client) {
-  const refused = refusedByCore.get(coreOf(client)) ?? new RefusedScripts();
-  refusedByCore.set(coreOf(client), refused);
-  return refused;
-}
 
 /** @param {any} error */
 const mayBeRefusal = (error) =>
@@ -131,19 +87,18 @@ async function runPlainInstead(plain, onAccepted) {
 /**
  * Sends a script that has no record, or its plain commands if the server refuses it.
  * @param {Client} client
- * @param {Logger} logger
+ * @param {import('./script-policy').ScriptPolicy} scripts
  * @param {{script: string, keys: unknown[], args: unknown[], plain: () => Promise<unknown>}} write
  * @returns {Promise<unknown>}
  */
-async function scriptOrPlain(client, logger, { script, keys, args, plain }) {
-  const refused = refusedScriptsOf(client);
-  if (refused.has(script)) return plain();
+async function scriptOrPlain(client, scripts, { script, keys, args, plain }) {
+  if (scripts.isRefused(script)) return plain();
   try {
     return await client.eval(script, keys.length, ...keys, args);
   } catch (/** @type {any} */ error) {
     const probe = () => client.eval('return 0', keys.length, ...keys);
     if (!isRedisRefusal(error) && !(await isProxyRefusal(client, error, keys[0], probe))) throw error;
-    return runPlainInstead(plain, () => refused.add(logger, script, error));
+    return runPlainInstead(plain, () => scripts.refuse(script, error));
   }
 }
 
@@ -151,7 +106,6 @@ module.exports = {
   isProxyRefusal,
   isRedisRefusal,
   mayBeRefusal,
-  refusedScriptsOf,
   refusesEval,
   runPlainInstead,
   scriptOrPlain
