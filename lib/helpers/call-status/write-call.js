@@ -27,10 +27,10 @@ const { multi } = Redis.prototype;
 const { exec, expire, hmset, zadd } = /** @type {any} */ (Pipeline.prototype);
 
 /**
- * The flags of an update and of a new call, by their lifetime. No other value affects them.
- * @type {Map<number, number>[]}
+ * The flags of an update and of a new call. They depend on no value, because every lifetime is positive.
+ * @type {number[]}
  */
-const knownFlags = [new Map(), new Map()];
+const knownFlags = [];
 
 /**
  * @param {Client} client
@@ -86,14 +86,9 @@ function commandsOf(write) {
  * @param {CallWrite} write
  * @returns {Promise<any[]>} the reply to each command
  */
-function sendCommands(client, commands, { lifetime, isNew }) {
-  const known = knownFlags[Number(isNew)];
-  let flags = known.get(lifetime);
-  if (flags === undefined) {
-    flags = flagsOfTransaction(commands);
-    known.set(lifetime, flags);
-  }
-  return sendTransaction(/** @type {any} */ (client), commands, flags);
+function sendCommands(client, commands, { isNew }) {
+  knownFlags[Number(isNew)] ??= flagsOfTransaction(commands);
+  return sendTransaction(/** @type {any} */ (client), commands, knownFlags[Number(isNew)]);
 }
 
 module.exports = { commandsOf, mayBypassMulti, sendCommands, writeWithMulti };
