@@ -150,7 +150,6 @@ const areAllUnreachable = (sentinels) =>
 module.exports = {
   UNREACHABLE_CODE,
   areAllUnreachable,
-  candidateFor,
   hasCandidate,
   isAvailable,
   isCluster,

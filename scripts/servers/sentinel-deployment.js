@@ -344,4 +344,3 @@ async function startSentinelDeployment(deploymentOptions = {}) {
 
 exports.startSentinelDeployment = startSentinelDeployment;
 exports.SentinelDeployment = SentinelDeployment;
-exports.SentinelGroup = SentinelGroup;

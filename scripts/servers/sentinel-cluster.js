@@ -1,5 +1,0 @@
-'use strict';
-
-// The former name of sentinel-deployment.js, for programs outside this repository.
-
-exports.startCluster = require('./sentinel-deployment').startSentinelDeployment;
