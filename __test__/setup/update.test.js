@@ -243,11 +243,7 @@ describe('setup --update and the passwords', () => {
       'hashed and quoted by CONFIG REWRITE',
       (text) => hashed(text).replace(/^(masterauth|replica-announce-ip) (.*)/gm, '$1 "$2"')
     ],
-    [
-      'indented, with tabs and from Windows',
-      (text) => fromWindows(text.replace(/^(\w+) /gm, '  $1\t')),
-      LONG
-    ],
+    ['indented, with tabs and from Windows', (text) => fromWindows(text.replace(/^(\w+) /gm, '  $1\t'))],
     ['in quotation marks', (text) => text.replace(/ (>\w+)/g, ' "$1"'), LONG],
     ['in quotation marks after >', (text) => text.replace(/ >(\w+)/g, ' >"$1"')],
     ['after USER', (text) => text.replace(/^user /gm, 'USER '), LONG],
