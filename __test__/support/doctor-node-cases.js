@@ -25,6 +25,14 @@ const NODE_CASES = {
     (f) => Object.assign(f.tls[0], { daysLeft: 9, needsRenewal: true }),
     ['tls-expires-soon', 'warning', /in 9 days.*setup --renew/]
   ],
+  'a Sentinel whose certificate lacks clientAuth has lost the master': [
+    (f) => {
+      f.nodes[0].promotion.asksForCertificate = true;
+      f.sentinels[2].master.flags.push('s_down');
+      f.tls.at(-1).lacksClientAuth = true;
+    },
+    ['tls-client-auth', 'warning', /10\.0\.0\.3:26379 is not connected .*clientAuth/]
+  ],
   'the server requires a client certificate': [
     (f) => refused(f, { ok: false, failure: 'ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED' }),
     ['tls-no-handshake', 'failure', /JAMBONES_REDIS_TLS_CERT_FILE/]

@@ -170,8 +170,9 @@ function checkDiagnosticAccess({ nodes, configuration }) {
   );
 }
 
-/** @param {{address: string, reach: import('../connection/types').Reach}} server */
-const isExposed = ({ address, reach }) => reach.ok && !isLoopback(fromText(address).host);
+/** @param {SentinelFacts | import('../facts/types').NodeFacts} server */
+const isExposed = ({ address, reach, needsCertificate }) =>
+  reach.ok && !needsCertificate && !isLoopback(fromText(address).host);
 
 /** @param {{address: string}[]} servers at least one */
 function openText([first, ...others]) {

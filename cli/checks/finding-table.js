@@ -110,6 +110,7 @@ const FINDINGS = {
 
   tls: { topic: 'tls' },
   'tls-chain': { topic: 'tls' },
+  'tls-client-auth': { topic: 'tls' },
   'tls-expired': { topic: 'tls' },
   'tls-expires-soon': { topic: 'tls', kind: 'design' },
   'tls-name': { topic: 'tls' },

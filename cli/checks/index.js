@@ -4,6 +4,7 @@ const { breaksFailover } = require('./finding');
 const { checkAccess } = require('./access');
 const { checkAgreement } = require('./agreement');
 const { checkAppLibrary } = require('./app-library');
+const { checkClientAuth } = require('./client-auth');
 const { checkConfiguration } = require('./configuration');
 const { checkFixedAddressClients } = require('./fixed-address-clients');
 const { checkPm2, checkRejections, withBlindSpots } = require('./local-apps');
@@ -44,6 +45,7 @@ function runChecks(facts, planned) {
     ...checkAccess(facts),
     ...checkTls(facts),
     ...checkOtherCertificates(facts),
+    ...checkClientAuth(facts),
     ...checkNodes(facts, failover.successors),
     ...checkScriptVersions(facts),
     ...checkMemory(facts),

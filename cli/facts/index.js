@@ -4,6 +4,7 @@ const { isIP } = require('node:net');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { fromText, toText } = require('../shared/address');
 const { counted } = require('../terminal/text');
+const { collectCertificateDemand } = require('./certificate-demand');
 const { collectClient } = require('./client');
 const { readConfiguration } = require('../connection/configuration');
 const { TIMEOUT_MS } = require('../connection/dial');
@@ -181,6 +182,7 @@ async function collect(env, onProgress = () => {}, pid = undefined, operator = u
   facts.upstream = await collectUpstream(facts, options);
   if (facts.sentinels.some(({ names }) => names)) facts.hosts = await resolveHosts(facts);
   await collectPromotion(facts, operator ?? options);
+  await collectCertificateDemand(facts, options);
   facts.speaksTls = await findTlsServers(facts, options);
 
   onProgress('connecting as an app does');

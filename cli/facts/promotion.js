@@ -10,7 +10,9 @@ const { hasPassword, mayRun, readUser, sentinelUsers } = require('./acl');
 
 /** @typedef {import('./types').PromotionFacts} PromotionFacts */
 /** @typedef {import('./types').Denial} Denial */
-/** @typedef {{user: string, password: string}} Login `masteruser` and `masterauth`, which may be empty */
+/** @typedef {import('./types').TlsFacts} TlsFacts */
+/** @typedef {Record<string, string | undefined>} Settings */
+/** @typedef {{address: string, settings: Settings, certificate?: TlsFacts}} Member a node of the deployment */
 
 /** A Sentinel selects a replica, and confirms its promotion, with INFO. */
 const ESSENTIAL = { INFO: ['info'], SLAVEOF: ['slaveof', 'no', 'one'] };
@@ -97,13 +99,16 @@ async function isLoginCurrent(client) {
 
 /**
  * @param {any} client
- * @returns {Promise<Record<string, string | undefined>>} the settings that matter in a failover, including a password
+ * @returns {Promise<Settings>} the settings that matter in a failover, including a password
  */
 async function readSettings(client) {
   const names = [
     'masteruser',
     'masterauth',
     'tls-replication',
+    'tls-auth-clients',
+    'tls-auth-clients-user',
+    'tls-client-cert-file',
     'min-replicas-to-write',
     'save',
     'stop-writes-on-bgsave-error'
@@ -113,37 +118,80 @@ async function readSettings(client) {
 }
 
 /**
+ * @param {Settings} master
+ * @param {Member} replica
+ * @returns {string[] | undefined} the user names that the master takes from the replica's certificate
+ *   (`tls-auth-clients-user`); undefined if doctor cannot read that certificate
+ */
+function namesInCertificate(master, { settings, certificate }) {
+  const field = master['tls-auth-clients-user']?.toUpperCase() ?? 'OFF';
+  const isPresented = master['tls-auth-clients'] !== 'no' && settings['tls-replication'] === 'yes';
+  if (field === 'OFF' || !isPresented) return [];
+  if (settings['tls-client-cert-file'] || !certificate?.ok) return undefined;
+  if (field === 'CN') return [certificate.subject ?? []].flat();
+  return field === 'URI' ? (certificate.names?.match(/(?<=^URI:|, URI:)[^,]+/g) ?? []) : undefined;
+}
+
+/**
+ * @param {any} client
+ * @param {string} user
+ */
+const maySync = async (client, user) =>
+  (await mayRun(client, user, ['psync', '?', '-1'])) || (await mayRun(client, user, ['sync']));
+
+/**
  * Follows the handshake of `syncWithMaster` in replication.c.
  * @param {any} client of the node that would be the master
- * @param {Login} login of the node that would be its replica
+ * @param {Settings} replica the settings of the node that would be its replica
+ * @param {string[]} certified the user names in its certificate, which count only if it sends no password
  * @returns {Promise<string | undefined>} why the master would refuse the replica
  */
-async function refusalOf(client, { user, password }) {
+async function refusalOf(client, { masteruser: user, masterauth: password }, certified) {
+  for (const name of password ? [] : certified) {
+    if (!(await readUser(client, name)).isEnabled) continue;
+    return (await maySync(client, name))
+      ? undefined
+      : `the user "${name}" of its certificate may not run PSYNC there`;
+  }
+
   const name = (password && user) || 'default';
   const account = await readUser(client, name);
   const isOpen = account.isEnabled && account.acceptsAnyPassword;
   if (!password && !isOpen) return 'it has no masterauth';
   if (!account.isEnabled) return `its masteruser "${name}" is missing or disabled there`;
   if (password && !user && isOpen) return 'it has a masterauth, but no password is required there';
-  if (!isOpen && !hasPassword(account, password)) return 'its masterauth is not accepted there';
-
-  const maySync =
-    (await mayRun(client, name, ['psync', '?', '-1'])) || (await mayRun(client, name, ['sync']));
-  return maySync ? undefined : `its masteruser "${name}" may not run PSYNC there`;
+  if (password && !isOpen && !hasPassword(account, password)) return 'its masterauth is not accepted there';
+  return (await maySync(client, name)) ? undefined : `its masteruser "${name}" may not run PSYNC there`;
 }
 
 /**
  * @param {any} client
- * @param {Map<string, Record<string, string | undefined>>} others the settings of the other nodes, by address
- * @returns {Promise<PromotionFacts['refuses']>}
+ * @param {Settings} own the settings of that node
+ * @param {Member[]} others
+ * @returns {Promise<Pick<PromotionFacts, 'refuses' | 'hasUnknownLogins'>>}
  */
-async function refusedReplicas(client, others) {
-  const refusals = [...others].map(async ([address, { masteruser = '', masterauth }]) => {
-    if (masterauth === undefined) throw new Error('masterauth cannot be read');
-    const reason = await refusalOf(client, { user: masteruser, password: masterauth });
-    return reason ? [{ address, reason }] : [];
+async function replicaLogins(client, own, others) {
+  if (others.some(({ settings }) => settings.masterauth === undefined)) return {};
+  const known = others.filter((other) => other.settings.masterauth || namesInCertificate(own, other));
+  const refusals = known.map(async (other) => {
+    const reason = await refusalOf(client, other.settings, namesInCertificate(own, other) ?? []);
+    return reason ? [{ address: other.address, reason }] : [];
   });
-  return (await Promise.all(refusals)).flat();
+  return { refuses: (await Promise.all(refusals)).flat(), hasUnknownLogins: known.length < others.length };
+}
+
+/**
+ * @param {Settings} settings
+ * @returns {Pick<PromotionFacts, 'tlsReplication' | 'asksForCertificate' | 'hasClientCertificate'>}
+ */
+function tlsSettings(settings) {
+  const { 'tls-replication': replication, 'tls-auth-clients': authClients } = settings;
+  if (replication === undefined) return {};
+  return {
+    tlsReplication: replication === 'yes',
+    asksForCertificate: authClients === undefined ? undefined : authClients !== 'no',
+    hasClientCertificate: Boolean(settings['tls-client-cert-file'])
+  };
 }
 
 /**
@@ -171,32 +219,38 @@ async function withConnections(servers, access, use) {
 /**
  * @param {{server: import('./types').NodeFacts, client: any}[]} nodes receive `promotion`
  * @param {Record<string, string[]>} transaction the commands that accompany SLAVEOF
+ * @param {TlsFacts[]} certificates
  */
-async function examineNodes(nodes, transaction) {
+async function examineNodes(nodes, transaction, certificates) {
   const settings = await Promise.all(nodes.map(({ client }) => readSettings(client)));
+  const members = nodes.map(({ server: { address } }, i) => ({
+    address,
+    settings: settings[i],
+    certificate: certificates.find((one) => one.address === address)
+  }));
+
   const examined = nodes.map(async ({ server, client }, i) => {
-    const others = new Map(nodes.map((node, k) => [node.server.address, settings[k]]));
-    others.delete(server.address);
+    const others = members.filter(({ address }) => address !== server.address);
 
     // If MULTI is denied, the other commands run one by one.
     const needs = async (/** @type {string} */ user) =>
       (await mayRun(client, user, ['multi'])) ? { ...ESSENTIAL, ...transaction } : ESSENTIAL;
-    const [missing, denied, refuses, isCurrent] = await Promise.all([
+    const [missing, denied, logins, isCurrent] = await Promise.all([
       missingCommands(client),
       ifKnown(deniedToSentinels(client, needs)),
-      ifKnown(refusedReplicas(client, others)),
+      ifKnown(replicaLogins(client, settings[i], others)),
       ifKnown(isLoginCurrent(client))
     ]);
 
-    const { 'tls-replication': tls, 'min-replicas-to-write': minReplicas } = settings[i];
+    const { 'min-replicas-to-write': minReplicas } = settings[i];
     const { save, 'stop-writes-on-bgsave-error': stops } = settings[i];
     server.promotion = {
       ...missing,
       denied,
-      refuses,
+      ...logins,
       isLoginCurrent: isCurrent,
       stopsAfterFailedSave: stops === undefined ? undefined : stops === 'yes' && save !== '',
-      tlsReplication: tls === undefined ? undefined : tls === 'yes',
+      ...tlsSettings(settings[i]),
       minReplicas: minReplicas === undefined ? undefined : Number(minReplicas)
     };
   });
@@ -208,7 +262,7 @@ async function examineNodes(nodes, transaction) {
  * @param {import('./types').Facts} facts
  * @param {any} options with the credentials that may read the most
  */
-async function collectPromotion({ nodes, unannounced = [], sentinels }, options) {
+async function collectPromotion({ nodes, unannounced = [], sentinels, tls }, options) {
   const monitoring = sentinels.filter(({ names }) => names);
   if (monitoring.length === 0) return;
 
@@ -218,7 +272,7 @@ async function collectPromotion({ nodes, unannounced = [], sentinels }, options)
 
   await Promise.all([
     withConnections([...nodes, ...unannounced], nodeAccess(options), (connected) =>
-      examineNodes(connected, { ...IN_TRANSACTION, ...(sendsAbort && VALKEY_9_0_0) })
+      examineNodes(connected, { ...IN_TRANSACTION, ...(sendsAbort && VALKEY_9_0_0) }, tls)
     ),
     withConnections(monitoring, sentinelAccess(options), (connected) =>
       Promise.all(

@@ -8,6 +8,8 @@ const { fromText, translated } = require('../shared/address');
 const TIMEOUT_MS = 2000;
 const DAY_MS = 86_400_000;
 const MAX_WARNING_PERIOD_MS = 30 * DAY_MS;
+/** The object identifier of the extended key usage `clientAuth`. */
+const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 
 /**
  * The rule of the warning REDIS_TLS_EXPIRING (src/tls/expiry.rs).
@@ -26,18 +28,32 @@ function needsRenewal(certificate) {
 const commonName = (name) => name?.CN ?? name?.O;
 
 /**
- * @param {any} certificate with its issuers; a root certificate is its own issuer
+ * @param {tls.DetailedPeerCertificate} certificate a root certificate is its own issuer
+ * @returns {tls.DetailedPeerCertificate[]} that certificate and its CAs, ending with the root
+ */
+function withIssuers(certificate) {
+  const chain = new Set([certificate]);
+  for (const { issuerCertificate } of chain) if (issuerCertificate) chain.add(issuerCertificate);
+  return [...chain];
+}
+
+/**
+ * @param {tls.DetailedPeerCertificate} certificate
  * @returns {string[]} the names of the CAs, ending with the root
  */
 function chainOf(certificate) {
-  const names = [];
-  let link = certificate;
-  while (link.issuerCertificate && link.issuerCertificate !== link) {
-    link = link.issuerCertificate;
-    names.push(commonName(link.subject) ?? '?');
-  }
-  return names.length > 0 ? names : [commonName(certificate.issuer) ?? '?'];
+  const [, ...cas] = withIssuers(certificate);
+  const names = cas.length > 0 ? cas.map(({ subject }) => subject) : [certificate.issuer];
+  return names.map((name) => commonName(name) ?? '?');
 }
+
+/**
+ * OpenSSL applies the extended key usage of a CA to the certificates below it. Without that extension, all uses are
+ * allowed.
+ * @param {tls.DetailedPeerCertificate} certificate
+ */
+const lacksClientAuth = (certificate) =>
+  withIssuers(certificate).some(({ ext_key_usage: uses }) => uses && !uses.includes(CLIENT_AUTH));
 
 /**
  * @param {tls.TLSSocket} socket
@@ -58,6 +74,7 @@ function inspect(socket, host) {
     names: certificate.subjectaltname,
     issuer: commonName(certificate.issuer),
     chain: chainOf(certificate),
+    lacksClientAuth: lacksClientAuth(certificate),
     validTo: certificate.valid_to,
     daysLeft: Math.floor((Date.parse(certificate.valid_to) - Date.now()) / DAY_MS),
     needsRenewal: needsRenewal(certificate),

@@ -16,6 +16,8 @@ export interface SentinelFacts {
   /** The Sentinel is unreachable, and no other Sentinel lists it. */
   unknownToOthers?: boolean;
   reach: Reach;
+  /** The apps have no password, and the server would not admit them without their client certificate. */
+  needsCertificate?: boolean;
   rtt?: number;
   /** The reply to ROLE. Anything but `sentinel` means that the port is wrong. */
   role?: string;
@@ -110,6 +112,12 @@ export interface PromotionFacts {
   /** Whether a failed snapshot makes the node reject writes. */
   stopsAfterFailedSave?: boolean;
   tlsReplication?: boolean;
+  /** `tls-auth-clients` is `yes` or `optional`. In both cases, the node rejects an unsuitable certificate. */
+  asksForCertificate?: boolean;
+  /** With `tls-client-cert-file`, the node does not present its server certificate to a master. */
+  hasClientCertificate?: boolean;
+  /** Another node may log in with a certificate that doctor cannot read, so `refuses` may be incomplete. */
+  hasUnknownLogins?: boolean;
   /** `min-replicas-to-write`, which an operator may read even if the apps may not. */
   minReplicas?: number;
 }
@@ -119,6 +127,8 @@ export interface NodeFacts {
   /** The role according to the Sentinels; `any` without Sentinels. */
   expected: 'master' | 'replica' | 'any';
   reach: Reach;
+  /** The apps have no password, and the server would not admit them without their client certificate. */
+  needsCertificate?: boolean;
   rtt?: number;
   role?: string;
   runId?: string;
@@ -224,6 +234,8 @@ export interface TlsFacts {
   issuer?: string;
   /** The chain of CAs, ending with the root, as far as the server and the CA file provide it. */
   chain?: string[];
+  /** A server would reject it as a client certificate, because of its extended key usage or that of a CA. */
+  lacksClientAuth?: boolean;
   validFrom?: string;
   validTo?: string;
   /** The date of this machine. */

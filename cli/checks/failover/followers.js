@@ -5,6 +5,7 @@
 
 const { aboutEach, advisory, afterwards, failoverFailure } = require('../finding');
 const { isAvailable } = require('../../facts/server-state');
+const { CLIENT_AUTH_ADVICE, LACKS_CLIENT_AUTH, isCertificateRejected } = require('../client-auth');
 const { roleChangeFailures } = require('./role-change');
 const { replicasSeenBy } = require('./selection');
 const { aliasesOf, failsWithMaster } = require('./topology');
@@ -15,6 +16,9 @@ const { aliasesOf, failsWithMaster } = require('./topology');
 
 /** Begins a subject in the list of unchecked conditions. */
 const CHAINED_REPLICA = 'the settings of the chained replica';
+/** Further subjects in that list. */
+const CERTIFICATE_USERS = "the users in the nodes' client certificates";
+const CLIENT_AUTH_SETTINGS = 'whether the nodes need the clientAuth that their certificates lack';
 
 /**
  * The other replicas, without the old master.
@@ -23,21 +27,31 @@ const CHAINED_REPLICA = 'the settings of the chained replica';
  * @property {string[]} missing a sentence for each one that would not
  */
 
+/** @param {string} settings */
+const sameSettingsAdvice = (settings) =>
+  `Give every node, including the master, the same ${settings} (CONFIG SET, then CONFIG REWRITE).`;
+const LOGIN_ADVICE = `${sameSettingsAdvice('masteruser, masterauth and users')} After a change of passwords, also set sentinel auth-pass.`;
+
 /**
  * @param {string} successor
  * @param {string} address of another node
  * @param {Scene} scene
- * @returns {{reason: string, settings: string} | undefined} why the new master would not serve that node
+ * @returns {{reason: string, advice: string} | undefined} why the new master would not serve that node
  */
 function refusalOf(successor, address, scene) {
-  const { refuses, tlsReplication } = scene.nodeAt(successor)?.promotion ?? {};
-  if (!refuses) scene.unchecked.add('masterauth');
-  const refusal = refuses?.find((one) => one.address === address);
-  if (refusal) return { reason: refusal.reason, settings: 'masteruser, masterauth and users' };
+  const master = scene.nodeAt(successor)?.promotion;
+  if (!master?.refuses) scene.unchecked.add('masterauth');
+  if (master?.hasUnknownLogins) scene.unchecked.add(CERTIFICATE_USERS);
+  const refusal = master?.refuses?.find((one) => one.address === address);
+  if (refusal) return { reason: refusal.reason, advice: LOGIN_ADVICE };
 
-  const own = scene.nodeAt(address)?.promotion?.tlsReplication;
-  const differs = tlsReplication !== undefined && own === !tlsReplication;
-  return differs ? { reason: 'they differ in tls-replication', settings: 'tls-replication' } : undefined;
+  const own = scene.nodeAt(address)?.promotion;
+  if (master?.tlsReplication !== undefined && own?.tlsReplication === !master.tlsReplication)
+    return { reason: 'they differ in tls-replication', advice: sameSettingsAdvice('tls-replication') };
+
+  const isRejected = isCertificateRejected(scene.facts, address, own, master);
+  if (isRejected === undefined) scene.unchecked.add(CLIENT_AUTH_SETTINGS);
+  return isRejected ? { reason: LACKS_CLIENT_AUTH, advice: CLIENT_AUTH_ADVICE } : undefined;
 }
 
 /**
@@ -96,11 +110,7 @@ function checkRejoining(successor, successors, scene) {
     const refusal = address === successor ? undefined : refusalOf(successor, address, scene);
     if (!refusal) return [];
     const text = `after a failover, ${address} could not replicate from ${successor}: ${refusal.reason}`;
-    const advice =
-      `Give every node, including the master, the same ${refusal.settings} (CONFIG SET, then CONFIG REWRITE).` +
-      (refusal.settings.includes('masterauth')
-        ? ' After a change of passwords, also set sentinel auth-pass.'
-        : '');
+    const { advice } = refusal;
     return address === scene.master || successors.includes(address)
       ? afterwards(failoverFailure('cannot-rejoin', text, advice))
       : advisory('cannot-rejoin', text, advice);
