@@ -25,7 +25,10 @@ function makeFiles() {
   const folder = temporaryFolder('client-certificates-');
   const root = (name) => ({ subject: `/CN=${name}` });
   const chains = {
-    node: certificateChain(root('one'), { subject: '/CN=node', extensions: `${SERVER_EXTENSIONS},URI:${URI}` }),
+    node: certificateChain(root('one'), {
+      subject: '/CN=node',
+      extensions: `${SERVER_EXTENSIONS},URI:${URI}`
+    }),
     serverOnly: certificateChain(root('two'), { extensions: `${SERVER_EXTENSIONS}\n${SERVER_ONLY}` }),
     serverOnlyCa: certificateChain(root('three'), { extensions: `${CA_EXTENSIONS}\n${SERVER_ONLY}` }, {})
   };
@@ -73,7 +76,10 @@ async function reconnects({ master, replicas: [replica] }) {
   await replica.cli('REPLICAOF', master.host, master.port);
 
   const isLinked = async () => (await replica.cli('ROLE'))[3] === 'connected';
-  const hasRetried = () => logOf().slice(start).split(/Connecting to (?:MASTER|PRIMARY)/).length > 3;
+  const hasRetried = () =>
+    logOf()
+      .slice(start)
+      .split(/Connecting to (?:MASTER|PRIMARY)/).length > 3;
   await pollUntil(async () => hasRetried() || isLinked(), { timeout: 60_000 });
   return isLinked();
 }
@@ -97,7 +103,10 @@ describe('renewed certificates without clientAuth', () => {
     await configure('tls-auth-clients', 'optional');
     assert.match(await rejoinIn(env), /clientAuth/);
     assert.equal(await reconnects(deployment), false);
-    assert.match(textsOf(await examine(env), 'tls-client-auth'), /is not connected to the master .*clientAuth/);
+    assert.match(
+      textsOf(await examine(env), 'tls-client-auth'),
+      /is not connected to the master .*clientAuth/
+    );
   });
 
   it('are accepted if no node asks for them, or if the nodes have a client certificate', async (t) => {
@@ -106,7 +115,14 @@ describe('renewed certificates without clientAuth', () => {
     await renew(deployment, files.serverOnly);
     for (const settings of [
       ['tls-auth-clients', 'no'],
-      ['tls-auth-clients', 'yes', 'tls-client-cert-file', files.node.cert, 'tls-client-key-file', files.node.key]
+      [
+        'tls-auth-clients',
+        'yes',
+        'tls-client-cert-file',
+        files.node.cert,
+        'tls-client-key-file',
+        files.node.key
+      ]
     ]) {
       await configure(...settings);
       assert.doesNotMatch(JSON.stringify((await examine(env)).findings), /clientAuth/);
@@ -167,7 +183,11 @@ describe('a server without a password', () => {
     if (!(await supportsTls((await findRedis()).server))) return t.skip('it needs a server with TLS');
     const files = makeFiles();
     const server = await redisFor(t, { tls: { ca: files.ca, ...files.node, clientAuth: true } });
-    const env = { ...variablesFor(files), JAMBONES_REDIS_HOST: HOST, JAMBONES_REDIS_PORT: String(server.port) };
+    const env = {
+      ...variablesFor(files),
+      JAMBONES_REDIS_HOST: HOST,
+      JAMBONES_REDIS_PORT: String(server.port)
+    };
 
     for (const [name, value, isOpen] of [
       ['tls-auth-clients', 'optional', true],

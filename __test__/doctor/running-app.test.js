@@ -1,4 +1,4 @@
-// test: download:pm2@6
+// test: download:pm2@6 download:pm2@7
 'use strict';
 
 const assert = require('node:assert/strict');
@@ -13,6 +13,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { npmTool, run } = require('../consumers/project');
 const { LONG, longOnly } = require('../support/long-tests');
+const { PM2_VERSIONS } = require('../support/pm2-versions');
 const { pollUntil } = require('../support/poll-until');
 const { BIN, inOneLine, runCommand } = require('../support/run-command');
 
@@ -77,7 +78,7 @@ async function doctor(pid, ...flags) {
   return inOneLine(stdout + stderr);
 }
 
-describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', timeout: 300_000 }, () => {
+describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', timeout: 600_000 }, () => {
   let server;
   let address;
   let complete;
@@ -132,11 +133,14 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
       // An argument after the script belongs to the app, and the command line overrides the variable.
       isAdvised('sbc-outbound', ['app.js', FLAG]),
       isAdvised('sbc-sip-sidecar', ['--unhandled-rejections', 'throw', 'app.js'], FLAG),
+      isAdvised('sbc-outbound', ['app', FLAG]),
+      isAdvised('sbc-outbound', ['--no-warnings', '--', 'app', FLAG]),
+      isAdvised('sbc-inbound', ['--conditions', 'production', '-r', './exporter', FLAG, 'app']),
       isAdvised('sbc-inbound', ['app.js'], `--require ./exporter.js ${FLAG}`),
       isAdvised('sbc-outbound', ['-r', './exporter.js', FLAG, 'app.js']),
       isAdvised('jambonz-feature-server', ['app.js'])
     ]);
-    assert.deepEqual(results, [true, true, true, false, false, false]);
+    assert.deepEqual(results, [true, true, true, true, true, false, false, false, false]);
   });
 
   it('trusts the same CAs as the app', async (t) => {
@@ -252,92 +256,171 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
     });
   });
 
-  describe('for an app under pm2', () => {
-    const quiet = { PM2_DISABLE_VERSION_CHECK: 'true', PM2_DISCRETE_MODE: 'true' };
-    const ecosystem = (...apps) =>
-      `module.exports = ${JSON.stringify({ apps: apps.map((app) => ({ script: 'app.js', ...app })) })}`;
-    let bin;
-    before(async () => {
-      bin = await npmTool('pm2@6', 'bin');
-    });
-
-    /** Returns a function that runs pm2 commands against a private daemon. */
-    function daemonIn(t, cwd) {
-      const env = { ...quiet, PM2_HOME: path.join(cwd, '.pm2') };
-      const pm2 = (...args) => run(cwd, [process.execPath, path.join(bin, 'pm2'), ...args], env);
-      t.after(() => pm2('kill'));
-      return pm2;
-    }
-
-    it('reads the --env-file in node_args, in fork mode and in cluster mode', async (t) => {
-      const modes = ['fork', 'cluster'];
-      const apps = modes.map((mode) => ({
-        name: mode,
-        exec_mode: mode,
-        node_args: '--env-file=app.env',
-        env: address
-      }));
-      const cwd = folderWith({ 'ecosystem.config.js': ecosystem(...apps), 'app.env': passwordLine });
-      await daemonIn(t, cwd)('start', 'ecosystem.config.js');
-      for (const mode of modes) assert.match(await doctor(await pidOf(cwd, mode)), WORKS);
-    });
-
-    it('finds the app under pm2-runtime, and lists the apps if their settings differ', LONG, async (t) => {
-      const other = { ...complete, JAMBONES_REDIS_USERNAME: 'default' };
-      const cwd = folderWith({
-        'ecosystem.config.js': ecosystem({ name: 'inbound', env: complete }),
-        'other.config.js': ecosystem({ name: 'outbound', env: other })
+  for (const version of PM2_VERSIONS)
+    describe(`for an app under ${version}`, () => {
+      const quiet = { PM2_DISABLE_VERSION_CHECK: 'true', PM2_DISCRETE_MODE: 'true' };
+      const ecosystem = (...apps) =>
+        `module.exports = ${JSON.stringify({ apps: apps.map((app) => ({ script: 'app.js', ...app })) })}`;
+      let bin;
+      before(async () => {
+        bin = await npmTool(version, 'bin');
       });
-      const runtime = launch(t, ['node', path.join(bin, 'pm2-runtime'), 'ecosystem.config.js'], quiet, cwd);
-      try {
-        const inbound = await pidOf(cwd, 'inbound');
-        assert.match(await doctor(String(runtime.pid)), new RegExp(`^jambonz works.* process ${inbound}\\.`));
-        await run(cwd, ['node', path.join(bin, 'pm2'), 'start', 'other.config.js'], {
-          ...quiet,
-          PM2_HOME: path.join(cwd, '.pm2')
-        });
-        const outbound = await pidOf(cwd, 'outbound');
-        const choice = await doctor(String(runtime.pid));
-        for (const line of [`--pid ${inbound} for inbound`, `--pid ${outbound} for outbound`])
-          assert.ok(choice.includes(line), choice);
-      } finally {
-        // pm2 starts its apps in their own process groups, so it has to stop them itself.
-        runtime.kill('SIGINT');
-        await once(runtime, 'exit');
+
+      /** Returns a function that runs pm2 commands against a private daemon. */
+      function daemonIn(t, cwd) {
+        const env = { ...quiet, PM2_HOME: path.join(cwd, '.pm2') };
+        const pm2 = (...args) => run(cwd, [process.execPath, path.join(bin, 'pm2'), ...args], env);
+        t.after(() => pm2('kill'));
+        return pm2;
       }
-    });
 
-    it('warns while the saved process list has other Redis variables than the running apps', async (t) => {
-      const names = ['fork', 'cluster'];
-      const config = (env) => ecosystem(...names.map((name) => ({ name, exec_mode: name, env })));
-      const cwd = folderWith({
-        'old.config.js': config(complete),
-        'new.config.js': config({ ...address, JAMBONES_REDIS_PASSWORD_FILE: 'secret' }),
-        secret: PASSWORD
+      it('reads the --env-file in node_args, in fork mode and in cluster mode', async (t) => {
+        const modes = ['fork', 'cluster'];
+        const apps = modes.map((mode) => ({
+          name: mode,
+          exec_mode: mode,
+          node_args: '--env-file=app.env',
+          env: address
+        }));
+        const cwd = folderWith({ 'ecosystem.config.js': ecosystem(...apps), 'app.env': passwordLine });
+        const pm2 = daemonIn(t, cwd);
+        await pm2('start', 'ecosystem.config.js');
+        const pids = await Promise.all(modes.map((mode) => pidOf(cwd, mode)));
+        for (const pid of pids) assert.match(await doctor(pid), WORKS);
+
+        await pm2('save');
+        assert.doesNotMatch(await doctor(pids[0]), /after a reboot/);
+        await pm2('restart', 'fork', '--node-args=--env-file=./app.env');
+        assert.match(
+          await doctor(await pidOf(cwd, 'fork')),
+          /^jambonz works.*dump\.pm2 differs in --env-file/
+        );
       });
-      const pm2 = daemonIn(t, cwd);
-      const start = async (file) => {
-        await pm2('start', file);
-        return Promise.all(names.map((name) => pidOf(cwd, name)));
-      };
-      const outdated = async () => {
-        const { stdout } = await runCommand(['doctor', '--json'], { env: complete });
-        return JSON.parse(stdout)
-          .facts.outdatedPm2Apps.map(({ name }) => name)
-          .sort();
-      };
-      await start('old.config.js');
-      await pm2('save');
-      assert.deepEqual(await outdated(), []);
-      await pm2('delete', 'all');
-      const [pid] = await start('new.config.js');
-      assert.deepEqual(await outdated(), ['cluster', 'fork']);
-      assert.match(
-        await doctor(pid),
-        /WARNING after a reboot.*dump\.pm2 differs in JAMBONES_REDIS_PASSWORD, JAMBONES_REDIS_PASSWORD_FILE.*pm2 save/
-      );
-      await pm2('save');
-      assert.deepEqual(await outdated(), []);
+
+      it('takes node_args from the saved list if the daemon hangs', LONG, async (t) => {
+        const app = { name: 'fork', node_args: '--env-file=app.env', env: address };
+        const cwd = folderWith({ 'ecosystem.config.js': ecosystem(app), 'app.env': passwordLine });
+        const pm2 = daemonIn(t, cwd);
+        await pm2('start', 'ecosystem.config.js');
+        await pm2('save');
+        const pid = await pidOf(cwd, 'fork');
+
+        const daemon = Number(fs.readFileSync(path.join(cwd, '.pm2/pm2.pid'), 'utf8'));
+        process.kill(daemon, 'SIGSTOP');
+        const report = await doctor(pid).finally(() => process.kill(daemon, 'SIGCONT'));
+        assert.match(report, WORKS);
+        assert.doesNotMatch(report, /after a reboot/);
+      });
+
+      it('predicts what an unhandled rejection does to an SBC', async (t) => {
+        const FLAG = '--unhandled-rejections=warn';
+        // The app has a rejection on SIGUSR2, and writes the result into a file.
+        const SETUP = `process.on('SIGUSR2', () => {
+        const report = (text) => require('fs').appendFileSync(process.env.name + '.outcome', text + ' ');
+        process.on('uncaughtExceptionMonitor', () => report('ends'));
+        process.on('warning', ({ name }) => name === 'UnhandledPromiseRejectionWarning' && report('warns'));
+        Promise.reject(new Error('no count'));
+        setTimeout(report, 100, 'caught');
+      })`;
+        const npm = { script: 'npm', args: 'start' };
+        const cases = [
+          ['caught', {}],
+          ['warns', { node_args: [FLAG] }],
+          ['ends', { pmx: false, args: [FLAG] }],
+          ['ends', { ...npm, node_args: [FLAG] }],
+          ...longOnly(
+            ['warns', { ...npm, env: { NODE_OPTIONS: FLAG } }],
+            ['ends', { script: 'node app', node_args: [FLAG] }],
+            ['ends', { node_args: ['--unhandled-rejections=strict'] }],
+            ['caught', { exec_mode: 'cluster', pmx: false, env: { NODE_OPTIONS: FLAG } }]
+          )
+        ];
+        const apps = cases.map(([, settings], n) => ({
+          ...settings,
+          name: `sbc-${n}`,
+          autorestart: false,
+          env: { ...complete, SETUP, ...settings.env }
+        }));
+        const cwd = folderWith({
+          'ecosystem.config.js': ecosystem(...apps),
+          'package.json': JSON.stringify({ name: 'sbc-inbound', scripts: { start: 'node app' } }),
+          '.npmrc': 'update-notifier=false'
+        });
+        await daemonIn(t, cwd)('start', 'ecosystem.config.js');
+
+        for (const [n, [expected, settings]] of cases.entries()) {
+          const pid = await pidOf(cwd, `sbc-${n}`);
+          const { findings } = JSON.parse((await runCommand(['doctor', '--pid', pid, '--json'])).stdout);
+          const text = findings.find(({ id }) => id === 'unhandled-rejections')?.text;
+          const predicted = text?.match(/ends|catches/)[0].replace('catches', 'caught') ?? 'warns';
+
+          const file = path.join(cwd, `sbc-${n}.outcome`);
+          const outcome = () => fs.existsSync(file) && fs.readFileSync(file, 'utf8').split(' ')[0];
+          process.kill(Number(pid), 'SIGUSR2');
+          await pollUntil(outcome);
+          assert.deepEqual([predicted, outcome()], [expected, expected], JSON.stringify(settings));
+        }
+      });
+
+      it('finds the app under pm2-runtime, and lists the apps if their settings differ', LONG, async (t) => {
+        const other = { ...complete, JAMBONES_REDIS_USERNAME: 'default' };
+        const cwd = folderWith({
+          'ecosystem.config.js': ecosystem({ name: 'inbound', env: complete }),
+          'other.config.js': ecosystem({ name: 'outbound', env: other })
+        });
+        const runtime = launch(t, ['node', path.join(bin, 'pm2-runtime'), 'ecosystem.config.js'], quiet, cwd);
+        try {
+          const inbound = await pidOf(cwd, 'inbound');
+          assert.match(
+            await doctor(String(runtime.pid)),
+            new RegExp(`^jambonz works.* process ${inbound}\\.`)
+          );
+          await run(cwd, ['node', path.join(bin, 'pm2'), 'start', 'other.config.js'], {
+            ...quiet,
+            PM2_HOME: path.join(cwd, '.pm2')
+          });
+          const outbound = await pidOf(cwd, 'outbound');
+          const choice = await doctor(String(runtime.pid));
+          for (const line of [`--pid ${inbound} for inbound`, `--pid ${outbound} for outbound`])
+            assert.ok(choice.includes(line), choice);
+        } finally {
+          // pm2 starts its apps in their own process groups, so it has to stop them itself.
+          runtime.kill('SIGINT');
+          await once(runtime, 'exit');
+        }
+      });
+
+      it('warns while the saved process list has other Redis variables than the running apps', async (t) => {
+        const names = ['fork', 'cluster'];
+        const config = (env) => ecosystem(...names.map((name) => ({ name, exec_mode: name, env })));
+        const cwd = folderWith({
+          'old.config.js': config(complete),
+          'new.config.js': config({ ...address, JAMBONES_REDIS_PASSWORD_FILE: 'secret' }),
+          secret: PASSWORD
+        });
+        const pm2 = daemonIn(t, cwd);
+        const start = async (file) => {
+          await pm2('start', file);
+          return Promise.all(names.map((name) => pidOf(cwd, name)));
+        };
+        const outdated = async () => {
+          const { stdout } = await runCommand(['doctor', '--json'], { env: complete });
+          return JSON.parse(stdout)
+            .facts.outdatedPm2Apps.map(({ name }) => name)
+            .sort();
+        };
+        await start('old.config.js');
+        await pm2('save');
+        assert.deepEqual(await outdated(), []);
+        await pm2('delete', 'all');
+        const [pid] = await start('new.config.js');
+        assert.deepEqual(await outdated(), ['cluster', 'fork']);
+        assert.match(
+          await doctor(pid),
+          /WARNING after a reboot.*dump\.pm2 differs in JAMBONES_REDIS_PASSWORD, JAMBONES_REDIS_PASSWORD_FILE.*pm2 save/
+        );
+        await pm2('save');
+        assert.deepEqual(await outdated(), []);
+      });
     });
-  });
 });

@@ -1,4 +1,4 @@
-// test: download:pm2@6
+// test: download:pm2@6 download:pm2@7
 'use strict';
 
 // Follows "Keep the SBCs running" of docs/production.md. pm2 is real. systemd only checks its line, and Docker does
@@ -14,10 +14,12 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { textOf } = require('../consumers/docs');
 const { npmTool, run, write } = require('../consumers/project');
+const { PM2_VERSIONS } = require('../support/pm2-versions');
 const { pollUntil } = require('../support/poll-until');
 
 const SECTION = /^## Keep the SBCs running$.+?^## /ms.exec(textOf('docs/production.md'))[0];
 const FLAG = '--unhandled-rejections=warn';
+const UNDER_NPM = "script: 'npm', args: 'start'";
 
 /** @param {string} start of the code @returns {string} the code of the section that sets the flag in this way */
 const documented = (start) =>
@@ -41,6 +43,8 @@ describe('an app that leaves a failed count unhandled, as the SBCs do', () => {
   function makeApp() {
     const folder = temporaryFolder('sbc-');
     write(folder, 'outcome', '');
+    write(folder, 'package.json', '{ "scripts": { "start": "node app" } }');
+    write(folder, '.npmrc', 'update-notifier=false');
     write(folder, 'exporter.js', "console.log('exporter');");
     write(
       folder,
@@ -94,30 +98,37 @@ describe('an app that leaves a failed count unhandled, as the SBCs do', () => {
     assert.deepEqual([outcome, stdout], ['warned', 'exporter\n']);
   });
 
-  it('gets the flag from node_args of pm2, but in cluster mode not from NODE_OPTIONS', async (t) => {
-    const program = await npmTool('pm2@6', 'bin/pm2');
-    const home = temporaryFolder('pm2-');
-    const daemon = { PM2_HOME: `${home}/.pm2`, PM2_DISABLE_VERSION_CHECK: 'true', PM2_DISCRETE_MODE: 'true' };
-    const pm2 = (...args) => run(home, [process.execPath, program, ...args], daemon);
-    t.after(() => pm2('kill'));
+  for (const version of PM2_VERSIONS)
+    it(`gets the flag from node_args of ${version}, and under npm from NODE_OPTIONS`, async (t) => {
+      const program = await npmTool(version, 'bin/pm2');
+      const home = temporaryFolder('pm2-');
+      const daemon = {
+        PM2_HOME: `${home}/.pm2`,
+        PM2_DISABLE_VERSION_CHECK: 'true',
+        PM2_DISCRETE_MODE: 'true'
+      };
+      const pm2 = (...args) => run(home, [process.execPath, program, ...args], daemon);
+      t.after(() => pm2('kill'));
 
-    const expected = {
-      "exec_mode: 'fork'": 'survived',
-      "exec_mode: 'fork', pmx: false": 'ended',
-      [`exec_mode: 'fork', pmx: false, ${documented('node_args')}`]: 'warned',
-      [`exec_mode: 'cluster', ${documented('node_args')}`]: 'warned',
-      [`exec_mode: 'cluster', pmx: false, env: { NODE_OPTIONS: '${FLAG}' }`]: 'survived'
-    };
-    const apps = Object.keys(expected).map((settings) => ({ settings, folder: makeApp() }));
-    const entries = apps.map(
-      ({ settings, folder }, n) =>
-        `{ name: 'sbc-${n}', cwd: ${JSON.stringify(folder)}, script: 'app.js', autorestart: false, ${settings} }`
-    );
-    write(home, 'ecosystem.config.js', `module.exports = { apps: [${entries.join()}] };`);
-    await pm2('start', 'ecosystem.config.js');
+      const expected = {
+        "exec_mode: 'fork'": 'survived',
+        "exec_mode: 'fork', pmx: false": 'ended',
+        [`exec_mode: 'fork', pmx: false, ${documented('node_args')}`]: 'warned',
+        [`exec_mode: 'cluster', ${documented('node_args')}`]: 'warned',
+        [`exec_mode: 'cluster', pmx: false, env: { NODE_OPTIONS: '${FLAG}' }`]: 'survived',
+        [`${UNDER_NPM}, ${documented('node_args')}`]: 'ended',
+        [`${UNDER_NPM}, env: { ${documented('NODE_OPTIONS:')} }`]: 'warned'
+      };
+      const apps = Object.keys(expected).map((settings) => ({ settings, folder: makeApp() }));
+      const entries = apps.map(
+        ({ settings, folder }, n) =>
+          `{ name: 'sbc-${n}', cwd: ${JSON.stringify(folder)}, script: 'app.js', autorestart: false, ${settings} }`
+      );
+      write(home, 'ecosystem.config.js', `module.exports = { apps: [${entries.join()}] };`);
+      await pm2('start', 'ecosystem.config.js');
 
-    const outcomes = () => apps.map(({ folder }) => outcomeIn(folder));
-    await pollUntil(() => outcomes().every(Boolean), { timeout: 60_000 });
-    assert.deepEqual(outcomes(), Object.values(expected));
-  });
+      const outcomes = () => apps.map(({ folder }) => outcomeIn(folder));
+      await pollUntil(() => outcomes().every(Boolean), { timeout: 60_000 });
+      assert.deepEqual(outcomes(), Object.values(expected));
+    });
 });

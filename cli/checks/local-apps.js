@@ -29,13 +29,18 @@ const checkPm2 = ({ outdatedPm2Apps = [] }) =>
  * @returns {Finding[]}
  */
 function checkRejections({ app }) {
-  if (!app?.endsOnRejection) return [];
+  if (!app?.endsOnRejection && !app?.pm2CatchesRejections) return [];
+  const cause = 'if Redis rejects writes or is away for over a minute';
+  const text = app.endsOnRejection
+    ? `an unhandled rejection ends this app ${cause}`
+    : `this app has an unhandled rejection ${cause}, and keeps running only because pm2 catches it`;
+  const place = app.endsOnRejection ? 'NODE_OPTIONS' : 'node_args in pm2';
   return [
     advisory(
       'unhandled-rejections',
-      'an unhandled rejection ends this app if Redis rejects writes or is away for over a minute',
-      "Add --unhandled-rejections=warn to the app's NODE_OPTIONS, keep the options that it already has, and restart the app. " +
-        "In pm2's cluster mode, use node_args instead. " +
+      text,
+      `Add --unhandled-rejections=warn to the app's ${place}, keep the options that it already has, and restart the app. ` +
+        'On a command line, the flag must come before the script. ' +
         'The flag applies to every rejection in the app, and the call counters need a check after such a fault. ' +
         `See ${DOCS}/production.md#keep-the-sbcs-running`
     )

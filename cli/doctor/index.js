@@ -11,7 +11,7 @@ const { findFixedAddressClients, isProxyExamined } = require('./fixed-address-cl
 const { findOutdatedPm2Apps } = require('./pm2');
 const { adoptProcessEnv, inspectApp } = require('./running-app');
 const { compareWithApp } = require('./running-app/blind-spots');
-const { endsOnRejection } = require('./running-app/unhandled-rejections');
+const { effectOfRejection } = require('./running-app/unhandled-rejections');
 const { toText } = require('./report');
 const { withoutInternalFields } = require('./report/json');
 
@@ -53,11 +53,10 @@ const OPTIONS = /** @type {const} */ ({
  */
 async function examine({ failover }, app, onProgress) {
   const { facts, options } = await (failover ? collect : collectForApps)(process.env, onProgress, app?.pid);
-  if (app)
-    facts.app = { ...(await compareWithApp(app, facts, options)), endsOnRejection: endsOnRejection(app) };
+  if (app) facts.app = { ...(await compareWithApp(app, facts, options)), ...effectOfRejection(app) };
   facts.configuration.isProxy = isProxyExamined(facts);
   facts.fixedAddressClients = await findFixedAddressClients(facts, options);
-  facts.outdatedPm2Apps = findOutdatedPm2Apps(facts, app?.pid);
+  facts.outdatedPm2Apps = await findOutdatedPm2Apps(facts, app?.pid);
   const findings = runChecks(facts, failover ? {} : undefined);
   return { facts, options, findings, verdict: verdict(facts, findings), exitCode: exitCode(findings) };
 }
@@ -83,7 +82,7 @@ async function run(flags, positionals) {
     throw new CommandLineError('--watch cannot be combined with --failover or --json');
   }
 
-  const app = pid === undefined ? undefined : inspectApp(pid);
+  const app = pid === undefined ? undefined : await inspectApp(pid);
   const childExitCode = app && (await adoptProcessEnv(app));
   if (childExitCode !== undefined) return childExitCode;
 

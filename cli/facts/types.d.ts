@@ -317,7 +317,13 @@ export interface FixedAddressClient {
 export interface Facts {
   fixedAddressClients?: FixedAddressClient[];
   /** The process that `--pid` selected. */
-  app?: { pid: number; blindSpots: BlindSpot[]; library?: AppLibrary; endsOnRejection?: boolean };
+  app?: {
+    pid: number;
+    blindSpots: BlindSpot[];
+    library?: AppLibrary;
+    endsOnRejection?: boolean;
+    pm2CatchesRejections?: boolean;
+  };
   outdatedPm2Apps?: OutdatedPm2App[];
   configuration: ConfigurationFacts;
   client?: ClientFacts;

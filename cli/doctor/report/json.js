@@ -12,6 +12,7 @@ const INTERNAL_FIELDS = new Set([
   'lacksBlacklistKey',
   'lastSeen',
   'offsetReadAt',
+  'pm2CatchesRejections',
   'readAt',
   'secondsWithoutLink',
   'servers',

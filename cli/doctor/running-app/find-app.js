@@ -71,9 +71,9 @@ function appsUnder(pid) {
 
 /**
  * @param {string} pid as given to `--pid`
- * @returns {string} the id of the app's process
+ * @returns {Promise<string>} the id of the app's process
  */
-function findApp(pid) {
+async function findApp(pid) {
   assertReadable(pid);
   const apps = appsUnder(pid);
   if (apps.length === 0 && isLauncher(pid))
@@ -84,11 +84,13 @@ function findApp(pid) {
 
   // Several apps, such as the instances of one, count as one if their Redis variables are equal.
   for (const app of apps) assertReadable(app);
-  const [first, ...rest] = apps.map((app) => connectionVariables(settingsOf(app).env));
+  if (apps.length === 1) return apps[0];
+  const settings = await Promise.all(apps.map(settingsOf));
+  const [first, ...rest] = settings.map(({ env }) => connectionVariables(env));
   if (rest.every((variables) => differingNames(first, variables).length === 0)) return apps[0];
   throw new CommandLineError([
     `Process ${pid} runs several apps with different Redis settings. Choose one:`,
-    ...apps.map((app) => `--pid ${app} for ${settingsOf(app).env.name ?? describeProcess(app)}`)
+    ...apps.map((app, i) => `--pid ${app} for ${settings[i].env.name ?? describeProcess(app)}`)
   ]);
 }
 

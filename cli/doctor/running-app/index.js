@@ -53,11 +53,11 @@ function readablePath(pid, value) {
 
 /**
  * @param {string} givenPid of an app or of its launcher
- * @returns {RunningApp}
+ * @returns {Promise<RunningApp>}
  */
-function inspectApp(givenPid) {
-  const pid = findApp(givenPid);
-  const settings = settingsOf(pid);
+async function inspectApp(givenPid) {
+  const pid = await findApp(givenPid);
+  const settings = await settingsOf(pid);
   const adopted = Object.entries(settings.env).filter(([name]) => isAdopted(name));
   const variables = Object.fromEntries(
     adopted.map(([name, value]) => [name, PATH_VARIABLE.test(name) ? readablePath(pid, value) : value])

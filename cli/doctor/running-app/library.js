@@ -8,6 +8,7 @@ const path = require('node:path');
 const { commandLineOf, ifReadable, readProc } = require('../../shared/processes');
 const { locate, workingDirectoryOf } = require('./file-system');
 const { hasAddon, isNodeApp } = require('./find-app');
+const { parseNodeCommand } = require('./node-command');
 
 /** @typedef {import('../../facts/types').AppLibrary} AppLibrary */
 /** @typedef {{pid: string, settings: import('./settings').Settings}} Process */
@@ -21,11 +22,17 @@ const OURS = require('../../../package.json').name;
  */
 function foldersOf({ pid, settings }) {
   const cwd = workingDirectoryOf(pid);
+  const args = commandLineOf(pid).slice(1);
   // pm2 overwrites the command line, but keeps the script in a variable.
-  const scripts = [...commandLineOf(pid), settings.env.pm_exec_path ?? ''].filter((arg) =>
-    /^[^-].*\.[cm]?js$/.test(arg)
-  );
-  return [...scripts.map((script) => path.dirname(path.resolve(cwd, script))), cwd];
+  const { script = settings.env.pm_exec_path ?? '.' } = parseNodeCommand(args);
+  // The app may also be an argument of the script, as in `bun run app.js`.
+  const scripts = [...args.filter((arg) => /^[^-].*\.[cm]?js$/.test(arg)), script];
+
+  const folders = scripts.map((name) => {
+    const file = path.resolve(cwd, name);
+    return ifReadable(() => fs.statSync(locate(pid, file)).isDirectory()) ? file : path.dirname(file);
+  });
+  return [...folders, cwd];
 }
 
 /**

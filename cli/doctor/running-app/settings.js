@@ -7,11 +7,13 @@ const { setVariables } = require('../../connection/configuration');
 const { readEnvFile } = require('../../connection/env-files');
 const { commandLineOf, environmentOf, ifReadable, parentOf, startTimeOf } = require('../../shared/processes');
 const { locate } = require('./file-system');
+const { parseNodeCommand } = require('./node-command');
+const { isClusterWorker, isLoadedByPm2, pm2NodeArgsOf, variablesOf } = require('./pm2-process');
 
 /**
  * @typedef {object} Settings
  * @property {Record<string, string>} env all variables, including those from pm2 and `--env-file`
- * @property {string[]} nodeArgs the options of Node.js, possibly followed by the app's own arguments
+ * @property {string[]} nodeArgs the options of Node.js, in the order in which it applies them
  * @property {string[]} staleEnvFiles the `--env-file` files that have changed or disappeared since the start
  */
 
@@ -54,30 +56,18 @@ const envFilesIn = (nodeArgs) =>
 
 /**
  * @param {string} pid
- * @returns {{env: Record<string, string>, nodeArgs: string[], isClusterWorker: boolean}} without `--env-file`
+ * @returns {Promise<Settings>}
  */
-function startupSettings(pid) {
-  // In cluster mode, pm2 passes the variables as JSON.
-  const { pm2_env: json, ...env } = environmentOf(pid);
-  const passed = ifReadable(() => JSON.parse(json)) ?? {};
-  for (const [name, value] of Object.entries(passed)) env[name] = String(value);
-  // pm2 overwrites the command line with a process title, but keeps the options in `node_args`.
-  const pm2Args = env.pm_id === undefined ? [] : (env.node_args?.split(',') ?? []);
-  return { env, nodeArgs: [...pm2Args, ...commandLineOf(pid).slice(1)], isClusterWorker: json !== undefined };
-}
-
-/**
- * @param {string} pid
- * @returns {Settings}
- */
-function settingsOf(pid) {
-  const { env, nodeArgs, isClusterWorker } = startupSettings(pid);
+async function settingsOf(pid) {
+  const pm2Args = isLoadedByPm2(pid) ? await pm2NodeArgsOf(pid) : [];
+  const args = [...pm2Args, ...commandLineOf(pid).slice(1)];
 
   const fromFiles = {};
   const staleEnvFiles = [];
-  for (const { file, isOptional } of envFilesIn(nodeArgs)) {
+  // Unlike its other options, Node.js finds this one also after the script.
+  for (const { file, isOptional } of envFilesIn(args)) {
     // A cluster worker starts in the working directory of pm2, and moves to that of the app later.
-    const path = locate(isClusterWorker ? parentOf(pid) : pid, file);
+    const path = locate(isClusterWorker(pid) ? parentOf(pid) : pid, file);
     const variables = ifReadable(() => readEnvFile(path));
     Object.assign(fromFiles, variables);
     const isStale = variables
@@ -88,8 +78,11 @@ function settingsOf(pid) {
 
   // As in Node.js, a variable of the environment takes precedence over the files.
   /** @type {Record<string, string>} */
-  const all = { ...fromFiles, ...env };
-  return { env: all, nodeArgs: [...(all.NODE_OPTIONS?.split(/\s+/) ?? []), ...nodeArgs], staleEnvFiles };
+  const env = { ...fromFiles, ...variablesOf(pid) };
+  // In cluster mode, pm2 sets the app's variables only after Node.js has read NODE_OPTIONS.
+  const { NODE_OPTIONS = '' } = { ...fromFiles, ...environmentOf(pid) };
+  const nodeArgs = [...NODE_OPTIONS.split(/\s+/), ...parseNodeCommand(args).options];
+  return { env, nodeArgs, staleEnvFiles };
 }
 
 module.exports = {
@@ -97,6 +90,5 @@ module.exports = {
   differingNames,
   envFilesIn,
   isRedisVariable,
-  settingsOf,
-  startupSettings
+  settingsOf
 };

@@ -5,17 +5,16 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
-const { environmentOf, ifReadable } = require('../../shared/processes');
+const { ifReadable } = require('../../shared/processes');
 const { locate } = require('./file-system');
 const { foldersOf } = require('./library');
-const { startupSettings } = require('./settings');
+const { isClusterWorker, isLoadedByPm2 } = require('./pm2-process');
 
 /** @import { RunningApp } from '.' */
 
 const AFFECTED_APP = /\bsbc-(?:inbound|outbound|sip-sidecar)$/;
 const MODE = /--unhandled[-_]rejections[= ]"?([\w-]+)/g;
 const SURVIVING_MODES = ['warn', 'warn-with-error-code', 'none'];
-const TAKES_MODULE = /^(?:-r|--require|--import|--(?:experimental-)?loader)$/;
 
 /**
  * @param {RunningApp} app
@@ -30,27 +29,22 @@ function nameOf(app) {
 }
 
 /**
+ * In fork mode, the listener comes from pm2's monitoring module, which `pmx: false` leaves out.
  * @param {RunningApp} app
- * @returns {string} the options with which Node.js has started, in the order in which it applies them
  */
-function nodeOptionsOf({ pid, settings }) {
-  const { nodeArgs, isClusterWorker } = startupSettings(pid);
-  // In cluster mode, pm2 sets the app's variables only after Node.js has read NODE_OPTIONS.
-  const { NODE_OPTIONS = '' } = isClusterWorker ? environmentOf(pid) : settings.env;
-  const script = nodeArgs.findIndex(
-    (arg, i) => /^(?:\.|[^-].*\.[cm]?js)$/.test(arg) && !TAKES_MODULE.test(nodeArgs[i - 1])
-  );
-  return [NODE_OPTIONS, ...(script < 0 ? nodeArgs : nodeArgs.slice(0, script))].join(' ');
-}
+const hasPm2Listener = ({ pid, settings }) =>
+  isLoadedByPm2(pid) && (isClusterWorker(pid) || settings.env.pmx !== 'false');
 
 /**
  * @param {RunningApp} app
- * @returns {boolean} whether it is an app that a fault of Redis ends with an unhandled rejection
+ * @returns {{endsOnRejection?: boolean, pm2CatchesRejections?: boolean}} what an unhandled rejection does to an app that
+ *   has one after a fault of Redis, and lacks the flag
  */
-function endsOnRejection(app) {
-  if (!AFFECTED_APP.test(nameOf(app) ?? '')) return false;
-  const mode = [...nodeOptionsOf(app).matchAll(MODE)].at(-1)?.[1];
-  return !SURVIVING_MODES.includes(mode ?? 'throw');
+function effectOfRejection(app) {
+  const mode = [...app.settings.nodeArgs.join(' ').matchAll(MODE)].at(-1)?.[1] ?? 'throw';
+  if (!AFFECTED_APP.test(nameOf(app) ?? '') || SURVIVING_MODES.includes(mode)) return {};
+  // In the mode `strict`, a listener does not help.
+  return mode === 'throw' && hasPm2Listener(app) ? { pm2CatchesRejections: true } : { endsOnRejection: true };
 }
 
-module.exports = { endsOnRejection };
+module.exports = { effectOfRejection };
