@@ -14,6 +14,7 @@ const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary')
 const { CA_EXTENSIONS, SERVER_EXTENSIONS, certificateChain } = require('../support/certificate-chain');
 const { complaints, examine } = require('../support/examine');
 const { redisFor, sentinelsFor } = require('../support/fixtures');
+const { longOnly } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
 
@@ -143,8 +144,7 @@ describe('renewed certificates without clientAuth', () => {
 describe('replicas that log in by certificate', () => {
   for (const [server, field, user] of [
     ['valkey-9.1', 'CN', 'node'],
-    ['valkey-9.1', 'URI', URI],
-    ['redis-8.8', 'CN', 'node']
+    ...longOnly(['valkey-9.1', 'URI', URI], ['redis-8.8', 'CN', 'node'])
   ]) {
     it(`need no masterauth, but a user that may replicate: ${server}, ${field}`, async (t) => {
       const users = [`${user} on ~* &* +@all`];

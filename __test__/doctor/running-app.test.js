@@ -204,6 +204,19 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
     );
   });
 
+  it('names an env file above the size limit, and runs its other checks', async (t) => {
+    const padding = '# a comment\n'.repeat(90_000);
+    const files = { 'app.env': passwordLine + padding, '.env': padding };
+    const start = (env) => startApp(t, ['node', '--env-file=app.env', 'app.js'], env, files);
+
+    assert.match(await doctor((await start(complete)).pid), /^jambonz works.*app\.env is larger than 1 MiB/);
+
+    const report = await doctor((await start(address)).pid);
+    assert.match(report, /^doctor cannot tell.*has not read the variables in app\.env/);
+    assert.match(report, /app\.env is larger than 1 MiB.*Also affected: \S+\/\.env /);
+    assert.doesNotMatch(report, /has changed or disappeared/);
+  });
+
   it('explains an invalid process id', async () => {
     assert.match(await doctor('4194305'), /there is no process 4194305/);
     assert.match(await doctor('sbc'), /--pid takes a process id, not "sbc"/);

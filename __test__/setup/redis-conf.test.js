@@ -32,7 +32,8 @@ it('reads the same values as Valkey, which has the most aliases', async (t) => {
     'SLAVE-ANNOUNCE-IP 127.0.0."41"',
     'replica-priority 0',
     'slave-priority 7',
-    'replica-announced YES'
+    'replica-announced YES',
+    'syslog-ident \u00a0a\u00a0b\u2028\u00a0'
   ];
   const server = await redisFor(t, { binary: await condaServer('valkey-9.1'), args: lines });
   enterNewFolder();
@@ -44,7 +45,8 @@ it('reads the same values as Valkey, which has the most aliases', async (t) => {
     'masteruser',
     'replica-announce-ip',
     'replica-priority',
-    'replica-announced'
+    'replica-announced',
+    'syslog-ident'
   ])
     assert.deepEqual([name, folder.setting('redis', name)], await server.cli('CONFIG', 'GET', name));
 });

@@ -4,12 +4,13 @@
 
 const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
-const { createHash } = require('node:crypto');
+const { X509Certificate, createHash } = require('node:crypto');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
+const { createCa } = require('../../cli/setup/certificates');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { LONG } = require('../support/long-tests');
+const { LONG, longOnly } = require('../support/long-tests');
 const { inOneLine, runCommand } = require('../support/run-command');
 const { COMMITS, WITHOUT_DELAY, writeFolder } = require('./earlier-builds');
 
@@ -21,9 +22,9 @@ const sha256 = (text) => createHash('sha256').update(text).digest('hex');
 const hashed = (text) => text.replace(/ >(\w+)/g, (_, password) => ` #${sha256(password)}`);
 const fromWindows = (text) => `\uFEFF${text.replaceAll('\n', '\r\n')}`;
 
-function folderOf(commit) {
+function folderOf(commit, { compose = true } = {}) {
   const cwd = temporaryFolder('update-');
-  writeFolder(commit, cwd, { hosts: HOSTS.map((host) => `${host}:1`), compose: true });
+  writeFolder(commit, cwd, { hosts: HOSTS.map((host) => `${host}:1`), compose });
   const read = (name) => fs.readFileSync(path.join(cwd, name), 'utf8');
   const names = () =>
     fs.readdirSync(cwd, { recursive: true }).filter((name) => fs.statSync(path.join(cwd, name)).isFile());
@@ -42,6 +43,13 @@ function folderOf(commit) {
       return { code, stdout, text: inOneLine(stdout + stderr) };
     }
   };
+}
+
+async function assertRefused({ contents, setup }, reason, args = ['--update']) {
+  const before = contents();
+  const { code, text } = await setup(...args);
+  assert.match(text, reason);
+  assert.deepEqual([code, contents()], [2, before]);
 }
 
 describe('setup --update and the restart delay', () => {
@@ -99,12 +107,6 @@ describe('setup --update and the restart delay', () => {
 });
 
 describe('setup --update and a folder that it would misread', () => {
-  async function assertRefused({ contents, setup }, reason) {
-    const before = contents();
-    const { code, text } = await setup('--update');
-    assert.match(text, reason);
-    assert.deepEqual([code, contents()], [2, before]);
-  }
   const copyServer = ({ cwd }, name) =>
     fs.cpSync(path.join(cwd, HOSTS[0]), path.join(cwd, name), { recursive: true });
 
@@ -225,6 +227,115 @@ describe('setup and the bytes of a file', () => {
   });
 });
 
+describe('setup and a damaged source', () => {
+  const REPLACE = ['--replace', HOSTS[1], '127.0.0.44'];
+  const CHANGES = [['--update'], ...longOnly(['--renew'], REPLACE)];
+  const toUtf16 = (text) => Buffer.from(`\uFEFF${text}`, 'utf16le');
+  const overLimit = (text) => text + '# a comment\n'.repeat(90_000);
+
+  /** Damages one file at a time, in a folder whose scripts an update would replace. */
+  async function assertEachRefused(damages) {
+    const folder = folderOf(COMMITS.at(-1));
+    folder.edit(/^servers\.sh$/, (text) => `${text}# an earlier build\n`);
+    for (const [n, [name, damage, reason]] of damages.entries()) {
+      const file = path.join(folder.cwd, name);
+      const original = folder.read(name);
+      fs.writeFileSync(file, damage(original));
+      // All three options share the checks, so the other two are tried once.
+      for (const args of n === 0 ? CHANGES : [['--update']])
+        await assertRefused(folder, new RegExp(`${name} ${reason}`), args);
+      fs.writeFileSync(file, original);
+    }
+  }
+
+  it('keeps the copies of a ca.crt that is not PEM', () =>
+    assertEachRefused(
+      [
+        () => '',
+        toUtf16,
+        (pem) => new X509Certificate(pem).raw,
+        (pem) => pem + pem.slice(0, 200),
+        ...longOnly(
+          (pem) => pem.trimEnd() + pem,
+          (pem) => pem.replace(/\n.{64}/, ''),
+          (pem) => pem.replace(/^/gm, '  ')
+        )
+      ].map((damage) => ['ca.crt', damage, `must have .*PEM.*Restore it from ${HOSTS[0]}/redis/tls/ca.crt`])
+    ));
+
+  it('accepts another CA only beside the current one, or for new certificates', async () => {
+    const folder = folderOf(COMMITS.at(-1));
+    const [current, other] = [folder.read('ca.crt'), createCa()];
+    folder.edit(/^ca\.crt$/, () => other.crt);
+    await assertRefused(folder, /ca\.crt lacks the CA of 127\.0\.0\.41\/redis\/tls\/redis\.crt/);
+
+    // A bundle may be larger than the limit for settings.
+    const bundle = `# Zürich\n${other.crt.repeat(2500)}${current}`;
+    folder.edit(/^ca\.crt$/, () => bundle);
+    assert.ok(bundle.length > 2 ** 20);
+    assert.deepEqual([(await folder.setup('--update')).code, folder.read('proxy/ca.crt')], [0, bundle]);
+
+    folder.edit(/^ca\.crt$/, () => other.crt);
+    folder.edit(/^ca\.key$/, () => other.key);
+    assert.deepEqual([(await folder.setup('--renew')).code, folder.read('proxy/ca.crt')], [0, other.crt]);
+  });
+
+  const SETTINGS = [
+    `${HOSTS[1]}/redis/redis.conf`,
+    `${HOSTS[0]}/server.env`,
+    'app.env',
+    ...longOnly(`${HOSTS[2]}/sentinel/sentinel.conf`, `${HOSTS[2]}/compose.yaml`, 'operator.env')
+  ];
+  it('names the encoding of a file in UTF-16', () =>
+    assertEachRefused(SETTINGS.map((name) => [name, toUtf16, 'is in UTF-16'])));
+
+  it('names a file above the size limit', () =>
+    assertEachRefused(SETTINGS.map((name) => [name, overLimit, 'is larger than 1 MiB'])));
+
+  it('does not take a server.env without an account for one of Redis', () =>
+    assertEachRefused([[`${HOSTS[0]}/server.env`, () => '', 'needs the line ACCOUNT=']]));
+});
+
+describe('setup and an edit in a generated file', () => {
+  function systemdFolder() {
+    const folder = folderOf(COMMITS.at(-1), { compose: false });
+    return folder.setup('--update').then(() => folder);
+  }
+
+  it("keeps a server's PROGRAM, and starts it in the units", async () => {
+    const { edit, read, setup } = await systemdFolder();
+    edit(/42.server\.env/, (text) => text.replace('/usr/bin/', '/opt/redis/bin/'));
+    const programs = () =>
+      ['server.env', 'redis-node.service', 'redis-watch.service'].flatMap((name) =>
+        HOSTS.slice(0, 2).map((host) => /^(?:PROGRAM|ExecStart)=(\S+)/m.exec(read(`${host}/${name}`))[1])
+      );
+
+    assert.equal((await setup('--update')).code, 0);
+    assert.deepEqual(
+      programs(),
+      Array(3).fill(['/usr/bin/redis-server', '/opt/redis/bin/redis-server']).flat()
+    );
+    assert.doesNotMatch((await setup('--update')).text, /replaced/);
+
+    edit(/server\.env/, (text) => text.replace('ACCOUNT=redis', 'ACCOUNT=valkey'));
+    await setup('--update');
+    assert.deepEqual(programs().slice(0, 2), ['/usr/bin/valkey-server', '/opt/redis/bin/redis-server']);
+  });
+
+  for (const args of [['--update'], ...longOnly(['--renew'], ['--replace', HOSTS[1], '127.0.0.44'])]) {
+    it(`names exactly the files whose edits it undoes: ${args[0]}`, async () => {
+      const { edit, setup } = await systemdFolder();
+      const edited = ['proxy/haproxy.cfg', `${HOSTS[0]}/redis-node.service`, `${HOSTS[2]}/server.env`];
+      for (const name of edited) edit(new RegExp(name), (text) => `${text}OWN=1\n`);
+      edit(/41.*redis\.conf/, (text) => `${text}repl-diskless-sync-delay 0\n`);
+
+      const { code, text } = await setup(...args);
+      assert.deepEqual([code, /with any edits in them: (.*?)\. /.exec(text)[1].split(', ')], [0, edited]);
+      assert.match(text, /41\/redis\/redis\.conf now has repl-diskless-sync-delay 1 instead of 0/);
+    });
+  }
+});
+
 it('setup --update reads and changes the last of repeated directives', async () => {
   const { edit, read, setup } = folderOf(COMMITS.at(-1));
   edit(/41.*redis\.conf/, (text) => `${text}TLS-PORT 2\nrepl-diskless-sync-delay 0\n`);
@@ -271,6 +382,20 @@ describe('setup --update and the passwords', () => {
     assert.equal((await setup('--update')).code, 0);
     const script = `. ./${HOSTS[0]}/server.env; printf %s "$REDISCLI_AUTH"`;
     assert.equal(execFileSync('sh', ['-c', script], { cwd, encoding: 'utf8' }), password);
+  });
+
+  it('keeps the spaces of Unicode in one, also at the end of a file', async () => {
+    const password = '\u00a0a\u2003b\u2028C\ufeff\u00a0';
+    const { edit, read, setup } = folderOf(COMMITS.at(-1));
+    const lines = `user operator on +@all >${password}\nmasterauth ${password}\n`;
+    edit(
+      /redis\.conf$/,
+      (text) => text.replace(/^(?:user operator|repl-diskless-sync-delay) .*\n/gm, '') + lines
+    );
+
+    assert.equal((await setup('--update')).code, 0);
+    assert.ok(read(`${HOSTS[0]}/redis/redis.conf`).includes(lines));
+    assert.ok(read(`${HOSTS[0]}/server.env`).includes(`REDISCLI_AUTH='${password}'\n`));
   });
 
   for (const args of [['--update'], ['--renew'], ['--replace', HOSTS[1], '127.0.0.44']]) {

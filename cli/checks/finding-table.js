@@ -20,6 +20,7 @@ const FINDINGS = {
   'app-not-visible': { topic: 'configuration' },
   'apps-user': { topic: 'configuration' },
   configuration: { topic: 'configuration' },
+  'file-too-large': { topic: 'configuration' },
   'invalid-variable': { topic: 'configuration' },
   'nothing-configured': { topic: 'configuration' },
   'pm2-list-outdated': { topic: 'configuration' },

@@ -7,7 +7,7 @@ const { checkAppLibrary } = require('./app-library');
 const { checkClientAuth } = require('./client-auth');
 const { checkConfiguration } = require('./configuration');
 const { checkFixedAddressClients } = require('./fixed-address-clients');
-const { checkPm2, checkRejections, withBlindSpots } = require('./local-apps');
+const { checkFileSizes, checkPm2, checkRejections, withBlindSpots } = require('./local-apps');
 const { checkMemory } = require('./memory');
 const { withMigration } = require('./migration');
 const { withMissingMaster } = require('./missing-master');
@@ -34,6 +34,7 @@ function runChecks(facts, planned) {
   const findings = [
     ...checkConfiguration(facts),
     ...checkAppLibrary(facts),
+    ...checkFileSizes(facts),
     ...checkPm2(facts),
     ...checkRejections(facts),
     ...checkSentinels(facts, failover.hasLeader),

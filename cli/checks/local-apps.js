@@ -3,6 +3,7 @@
 // Findings about the processes on this machine.
 
 const { DOCS } = require('../shared/docs');
+const { OVERSIZED_ADVICE, oversizedText } = require('../shared/settings-file');
 const { advisory, warning } = require('./finding');
 
 /** @typedef {import('../facts/types').Facts} Facts */
@@ -48,6 +49,15 @@ function checkRejections({ app }) {
 }
 
 /**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
+const checkFileSizes = ({ oversizedFiles = [] }) =>
+  oversizedFiles.map((file) =>
+    advisory('file-too-large', `${oversizedText(file)}, so doctor has not read it`, OVERSIZED_ADVICE)
+  );
+
+/**
  * If doctor could not see everything that the app sees, a failure may not apply to the app, and becomes a warning.
  * @param {Facts} facts
  * @param {Finding[]} findings
@@ -66,4 +76,4 @@ function withBlindSpots({ app }, findings) {
   ];
 }
 
-module.exports = { checkPm2, checkRejections, withBlindSpots };
+module.exports = { checkFileSizes, checkPm2, checkRejections, withBlindSpots };

@@ -4,6 +4,7 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const util = require('node:util');
 const { normalizeNames } = require('../../lib/options/environment/read');
+const { readSettingsFile } = require('../shared/settings-file');
 const { serversIn } = require('./configuration');
 
 /** The file with the apps' variables, in the folder that `setup` writes. */
@@ -16,7 +17,7 @@ const CREDENTIALS = /^JAMBONES_REDIS_SENTINEL_(?:SERVER_)?(?:USERNAME|PASSWORD(?
  * @returns {Record<string, string>}
  */
 function readEnvFile(file) {
-  const text = fs.readFileSync(file, 'utf8');
+  const text = readSettingsFile(file).toString();
   if (util.parseEnv) return /** @type {Record<string, string>} */ (util.parseEnv(text));
   // Node.js before 20.12 has the parser only as an option. NODE_OPTIONS is set so that the file cannot load code.
   const args = [`--env-file=${file}`, '-p', 'JSON.stringify(process.env)'];

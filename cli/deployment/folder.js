@@ -7,10 +7,12 @@ const { randomBytes } = require('node:crypto');
 const fs = require('node:fs');
 const path = require('node:path');
 const { toText } = require('../shared/address');
+const { ifReadable } = require('../shared/processes');
+const { readSettingsFile } = require('../shared/settings-file');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { TLS_ABOVE } = require('../facts/migration-progress');
 const { acceptedPassword, normalizeConf, wordsOf } = require('./redis-conf');
-const { decode, encode, isText } = require('./text-encoding');
+const { decode, describeEncoding, encode, isText } = require('./text-encoding');
 
 /** @typedef {import('../shared/types').Address} Address */
 /** @typedef {Record<string, string>} Files file contents by path */
@@ -45,6 +47,8 @@ const INSTALL_PENDING_FILE = 'install-pending';
 const ROTATION_FILE = 'passwords.json';
 /** The directives with which one server logs in to another. */
 const USES_PASSWORD = /^(?:masterauth|sentinel \w+-pass) /;
+/** `trim()` would also remove a no-break space, which is part of a value. */
+const TRAILING_SPACE = /(?<![ \t-\r])[ \t-\r]+$/;
 
 /**
  * Sets lines of a configuration file. Of repeated lines, the last is set, because it overrides the others. A line that
@@ -54,7 +58,7 @@ const USES_PASSWORD = /^(?:masterauth|sentinel \w+-pass) /;
  * @param {string} [separator] between name and value
  */
 function setLines(text, values, separator = ' ') {
-  const lines = text.trimEnd().split('\n');
+  const lines = text.replace(TRAILING_SPACE, '').split('\n');
   for (const [name, value] of Object.entries(values)) {
     if (value === undefined) continue;
     const start = name + separator;
@@ -72,7 +76,10 @@ function setLines(text, values, separator = ' ') {
  */
 function lineValue(text, start) {
   const line = text.split('\n').findLast((candidate) => candidate.startsWith(start));
-  return line?.slice(start.length).trim();
+  return line
+    ?.slice(start.length)
+    .replace(/^[ \t]+/, '')
+    .replace(TRAILING_SPACE, '');
 }
 
 /**
@@ -96,40 +103,58 @@ function writeFiles(files, folder = '.') {
 }
 
 /**
+ * A bundle of CA certificates may have any size.
+ * @param {string} name
+ */
+const readBytes = (name) => (name.endsWith('.crt') ? fs.readFileSync(name) : readSettingsFile(name));
+
+/**
+ * Throws if the file is too large, or is not text.
  * @param {string} name
  * @returns {string} as `setup` would write it, for example without a byte-order mark and with LF line ends
  */
 function readFile(name) {
-  const text = decode(fs.readFileSync(name))
+  const bytes = readBytes(name);
+  if (!isText(bytes)) {
+    throw new CommandLineError(
+      `${name} is ${describeEncoding(bytes)}. Save it as text in UTF-8, and run this command again.`
+    );
+  }
+
+  const text = decode(bytes)
     .replace(/^\uFEFF/, '')
     .replaceAll('\r\n', '\n');
   return ['redis.conf', 'sentinel.conf'].includes(path.basename(name)) ? normalizeConf(text) : text;
 }
 
 /**
- * Rewrites a file of the current folder, if it exists. Throws if it is not text.
+ * Rewrites a file of the current folder, if it exists.
  * @param {string} name
  * @param {(text: string) => string} change
  */
 function editFile(name, change) {
-  if (!fs.existsSync(name)) return;
-  if (!isText(fs.readFileSync(name))) {
-    throw new CommandLineError(
-      `${name} cannot be edited, because it is binary or in UTF-16. Save it as text in UTF-8, and run this command again.`
-    );
-  }
-  writeFiles({ [name]: change(readFile(name)) });
+  if (fs.existsSync(name)) writeFiles({ [name]: change(readFile(name)) });
 }
 
 /**
- * Rewrites a file as `readFile` returns it. A file that is missing, is not text, or has that form already is left alone.
+ * Rewrites a file as `readFile` returns it. A file that `readFile` refuses, or that has that form already, is left alone.
  * @param {string} name
  */
 function normalizeFile(name) {
-  if (!fs.existsSync(name)) return;
-  const bytes = fs.readFileSync(name);
+  const text = ifReadable(() => readFile(name));
+  if (text !== undefined && text !== decode(readBytes(name))) writeFiles({ [name]: text });
+}
+
+/**
+ * @param {string} name of a file that `setup` or `move` has written
+ * @param {string} field that it must have
+ */
+function readJson(name, field) {
   const text = readFile(name);
-  if (isText(bytes) && text !== decode(bytes)) writeFiles({ [name]: text });
+  // The error of the parser would quote the file, which may have passwords.
+  const contents = ifReadable(() => JSON.parse(text));
+  if (!contents?.[field]) throw new CommandLineError(`${name} is damaged. Restore it from a backup.`);
+  return contents;
 }
 
 /**
@@ -195,7 +220,7 @@ class DeploymentFolder {
       throw new CommandLineError('This is not a deployment folder. Run this in the folder that setup wrote.');
     }
 
-    if (fs.existsSync('move.json')) this.old = JSON.parse(readFile('move.json')).old;
+    if (fs.existsSync('move.json')) this.old = readJson('move.json', 'old').old;
     /** How far each TLS port is above the port in `servers`. */
     this.tlsOffset = this.old ? TLS_ABOVE : 0;
     /** @type {Server[]} */
@@ -260,7 +285,7 @@ class DeploymentFolder {
 
   /** @returns {Rotation | undefined} the change of passwords that is in progress */
   rotation() {
-    return fs.existsSync(ROTATION_FILE) ? JSON.parse(readFile(ROTATION_FILE)) : undefined;
+    return fs.existsSync(ROTATION_FILE) ? readJson(ROTATION_FILE, 'replacements') : undefined;
   }
 
   /**

@@ -6,6 +6,7 @@
 const { X509Certificate } = require('node:crypto');
 const fs = require('node:fs');
 const { toText } = require('../shared/address');
+const { ifReadable } = require('../shared/processes');
 const { collectTls } = require('../facts/tls');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { readFile } = require('./folder');
@@ -35,12 +36,11 @@ async function compareWith(deployment, server) {
   const own = folder.setting('redis', 'masterauth');
   const hasSamePasswords = [own, folder.rotation()?.replacements[own]].includes(inUse);
 
-  const file = `${server.folder}/redis/tls/redis.crt`;
-  // A folder that was fetched from a server has no certificates.
-  if (!fs.existsSync(file)) return { host, hasSamePasswords };
+  const certificate = ifReadable(() => new X509Certificate(readFile(`${server.folder}/redis/tls/redis.crt`)));
+  // A folder that was fetched from a server has no certificates, and `setup --renew` replaces a damaged one.
+  if (!certificate) return { host, hasSamePasswords };
   const { validFrom = '' } = await collectTls(toText({ host, port: server.port + folder.tlsOffset }), {});
-  const hasNewerCertificate =
-    Date.parse(validFrom) > Date.parse(new X509Certificate(readFile(file)).validFrom);
+  const hasNewerCertificate = Date.parse(validFrom) > Date.parse(certificate.validFrom);
   return { host, hasSamePasswords, hasNewerCertificate };
 }
 

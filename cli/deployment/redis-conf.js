@@ -4,8 +4,12 @@
 
 const { createHash } = require('node:crypto');
 
-/** A quotation may begin inside a word, as in >"password". */
-const WORD = /[^\s"']*(?:"(?:\\.|[^"\\])*"|'(?:\\'|[^'])*')(?!\S)|\S+/g;
+/**
+ * A quotation may begin inside a word, as in >"password". Only ASCII separates words: `\s` would also match a no-break
+ * space, which the server takes for a part of the word.
+ */
+const WORD = /[^ \t-\r"']*(?:"(?:\\.|[^"\\])*"|'(?:\\'|[^'])*')(?![^ \t-\r])|[^ \t-\r]+/gs;
+const DIRECTIVE = /(?<=^|[\r\n])[ \t]*["']?[a-z][^\r\n]*/gi;
 
 /** @type {Record<string, string>} */
 const CONTROL_CHARACTERS = { a: '\x07', b: '\b', n: '\n', r: '\r', t: '\t' };
@@ -25,7 +29,7 @@ const WITH_KEYWORD = ['sentinel', 'tls-replication', 'appendonly', 'replica-anno
 
 /** @param {string} text between double quotation marks, where \xNN stands for a byte of UTF-8 */
 const unescaped = (text) =>
-  text.replace(/(?:\\x[\da-fA-F]{2})+|\\(.)/g, (bytes, character) =>
+  text.replace(/(?:\\x[\da-fA-F]{2})+|\\(.)/gs, (bytes, character) =>
     character === undefined
       ? Buffer.from(bytes.replaceAll('\\x', ''), 'hex').toString()
       : (CONTROL_CHARACTERS[character] ?? character)
@@ -33,7 +37,7 @@ const unescaped = (text) =>
 
 /** @param {string} word */
 function unquoted(word) {
-  const [, start, mark, quotation] = /^([^"']*)(["'])(.*)\2$/.exec(word) ?? [];
+  const [, start, mark, quotation] = /^([^"']*)(["'])(.*)\2$/s.exec(word) ?? [];
   if (!mark) return word;
   return start + (mark === "'" ? quotation.replaceAll("\\'", "'") : unescaped(quotation));
 }
@@ -50,7 +54,7 @@ const wordsOf = (line) => (line.match(WORD) ?? []).map(unquoted);
  * @param {string} text
  */
 const normalizeConf = (text) =>
-  text.replace(/^[ \t]*["']?[a-z].*/gim, (line) => {
+  text.replace(DIRECTIVE, (line) => {
     const words = line.match(WORD) ?? [''];
     const [first, ...values] = words.map((word) => word.replace(/^([^"']*)(["'])([^\s"'\\]+)\2$/, '$1$3'));
     const name = first.toLowerCase();

@@ -8,6 +8,7 @@ const { collect } = require('../facts');
 const { tryCommandsOf } = require('../facts/command-test');
 const { readConfiguration } = require('../connection/configuration');
 const { dial, nodeAccess } = require('../connection/dial');
+const { readOrSkip } = require('./oversized-files');
 
 /** These names come from the templates in docs/operations. */
 const OPERATOR = 'operator';
@@ -40,7 +41,7 @@ async function askAcl(master, options) {
 async function collectForApps(env, tell, pid) {
   const given = readConfiguration(env).options;
   if (pid || !given?.sentinels || given.username !== OPERATOR) return collect(env, tell, pid);
-  const ofApps = withAppCredentials(env);
+  const ofApps = readOrSkip(() => withAppCredentials(env));
   const { facts, options } = await collect(ofApps ?? env, tell, undefined, given);
   const master = facts.nodes.find(({ role }) => role === 'master');
   facts.configuration.appsUser = ofApps ? 'login' : master && (await askAcl(master, options));

@@ -8,6 +8,7 @@ const { collect } = require('../facts');
 const { collectForApps } = require('./app-user');
 const { exitCode, runChecks, verdict } = require('../checks');
 const { findFixedAddressClients, isProxyExamined } = require('./fixed-address-clients');
+const { oversizedFiles } = require('./oversized-files');
 const { findOutdatedPm2Apps } = require('./pm2');
 const { adoptProcessEnv, inspectApp } = require('./running-app');
 const { compareWithApp } = require('./running-app/blind-spots');
@@ -57,6 +58,7 @@ async function examine({ failover }, app, onProgress) {
   facts.configuration.isProxy = isProxyExamined(facts);
   facts.fixedAddressClients = await findFixedAddressClients(facts, options);
   facts.outdatedPm2Apps = await findOutdatedPm2Apps(facts, app?.pid);
+  facts.oversizedFiles = oversizedFiles();
   const findings = runChecks(facts, failover ? {} : undefined);
   return { facts, options, findings, verdict: verdict(facts, findings), exitCode: exitCode(findings) };
 }

@@ -2,11 +2,11 @@
 
 // Reads the options and the configuration files of other programs on this machine.
 
-const fs = require('node:fs');
-const { ifReadable } = require('../shared/processes');
+const { readSettingsFile } = require('../shared/settings-file');
+const { readOrSkip } = require('./oversized-files');
 
 /** @param {string} file */
-const readText = (file) => ifReadable(() => fs.readFileSync(file, 'utf8')) ?? '';
+const readText = (file) => readOrSkip(() => readSettingsFile(file).toString()) ?? '';
 
 /**
  * @param {string[]} args

@@ -325,6 +325,8 @@ export interface Facts {
     pm2CatchesRejections?: boolean;
   };
   outdatedPm2Apps?: OutdatedPm2App[];
+  /** Files with settings that doctor has not read, because they are too large. */
+  oversizedFiles?: string[];
   configuration: ConfigurationFacts;
   client?: ClientFacts;
   sentinels: SentinelFacts[];

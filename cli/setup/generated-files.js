@@ -16,6 +16,7 @@ const { template } = require('./template');
  * @property {boolean} [compose]
  * @property {string} flavour `redis` or `valkey`
  * @property {string} [version] the version that new servers must have
+ * @property {Record<string, string | undefined>} [programs] an operator's own path of the server program, by folder
  */
 
 /** Where server.sh installs. The old Redis may use /etc/redis and /var/lib/redis. */
@@ -83,8 +84,9 @@ function haproxyConf(layout) {
  */
 function serverFiles(layout, server, ca) {
   const { servers, compose, flavour, version } = layout;
+  const program = layout.programs?.[server.folder] ?? `/usr/bin/${flavour}-server`;
   const settings = {
-    PROGRAM: `/usr/bin/${flavour}-server`,
+    PROGRAM: program,
     ACCOUNT: flavour,
     VERSION: version,
     TLS_PORT: tlsPortOf(layout, server.port),
@@ -96,7 +98,7 @@ function serverFiles(layout, server, ca) {
 
   const unit = (/** @type {string} */ name, /** @type {'redis' | 'sentinel'} */ kind) => {
     const text = setLines(template(name), { User: flavour, Group: flavour }, '=');
-    return { [name]: withInstalledPaths(text.replace('redis-server', `${flavour}-server`), kind) };
+    return { [name]: withInstalledPaths(text, kind).replace('/usr/bin/redis-server', program) };
   };
   const units = compose
     ? {}

@@ -6,8 +6,10 @@ const { X509Certificate, createPrivateKey } = require('node:crypto');
 const fs = require('node:fs');
 const { isIP } = require('node:net');
 const { toText } = require('../shared/address');
+const { ifReadable } = require('../shared/processes');
 const { Deployment, Refusal } = require('../deployment/servers');
 const {
+  DeploymentFolder,
   INSTALL_PENDING_FILE,
   confPath,
   editFile,
@@ -24,9 +26,8 @@ const { SERVER_DAYS, certificateFiles, createCa } = require('./certificates');
 const { CA_FILE } = require('./files');
 const { generatedFiles } = require('./generated-files');
 const { addRestartDelay } = require('./restart-delay');
+const { checkSources } = require('./sources');
 const { template, withPasswords } = require('./template');
-
-/** @typedef {import('../deployment/folder').DeploymentFolder} DeploymentFolder */
 
 /** The contents of the marker file while a new CA has not been installed. */
 const NEW_CA = 'new CA\n';
@@ -77,16 +78,29 @@ function readPasswords(folder) {
   };
 }
 
-/** @returns {Promise<DeploymentFolder>} rejects if the folder lacks a password, or is out of date */
+/** @returns {Promise<DeploymentFolder>} rejects if the folder is out of date */
 const currentFolder = () =>
   withDeployment(async (deployment) => {
-    readPasswords(deployment.folder);
     await refuseOutdatedFolder(deployment);
     return deployment.folder;
   });
 
-/** @param {DeploymentFolder} folder */
-function regenerateFiles(folder) {
+/**
+ * @param {string} folder of a server
+ * @returns {string | undefined} PROGRAM of its server.env, unless that is the path in a package, which follows ACCOUNT
+ */
+function ownProgramOf(folder) {
+  const settings = ifReadable(() => readFile(`${folder}/server.env`)) ?? '';
+  const [, , program] =
+    /^(["']?)(\/[\w./+@-]+)\1(?:\s+#.*)?$/.exec(lineValue(settings, 'PROGRAM=') ?? '') ?? [];
+  return /^\/usr\/bin\/(?:redis|valkey)-server$/.test(program) ? undefined : program;
+}
+
+/**
+ * @param {DeploymentFolder} folder
+ * @returns {import('../deployment/folder').Files} the generated files, as they should be
+ */
+function regeneratedFiles(folder) {
   const { servers, old } = folder;
   const first = servers[0].folder;
   // In a folder without server.env, server.sh has the settings.
@@ -99,13 +113,36 @@ function regenerateFiles(folder) {
     old,
     compose: fs.existsSync(`${first}/compose.yaml`),
     flavour: lineValue(settings, 'ACCOUNT=') ?? 'redis',
-    version: lineValue(settings, 'VERSION=')
+    version: lineValue(settings, 'VERSION='),
+    programs: Object.fromEntries(servers.map((server) => [server.folder, ownProgramOf(server.folder)]))
   };
 
   const passwords = readPasswords(folder);
-  writeFiles(
-    withPasswords(generatedFiles(layout, readFile('ca.crt')), (placeholder) => passwords[placeholder])
-  );
+  return withPasswords(generatedFiles(layout, readFile('ca.crt')), (placeholder) => passwords[placeholder]);
+}
+
+/**
+ * Reads all that a change depends on, and throws if that is unusable. Writes nothing.
+ * @param {Parameters<typeof checkSources>[1]} [change]
+ * @returns {string[]} the generated files with other contents than they will get, which an earlier build or an operator
+ *   has written
+ */
+function inspectFolder(change) {
+  const folder = new DeploymentFolder();
+  checkSources(folder, change);
+  return Object.entries(regeneratedFiles(folder))
+    .filter(([name, text]) => fs.existsSync(name) && ifReadable(() => readFile(name)) !== text)
+    .map(([name]) => name);
+}
+
+/**
+ * @param {DeploymentFolder} folder
+ * @param {string[]} differing from `inspectFolder`
+ */
+function regenerateFiles(folder, differing) {
+  writeFiles(regeneratedFiles(folder));
+  if (differing.length > 0)
+    say(`These generated files were replaced, with any edits in them: ${differing.join(', ')}.`);
 }
 
 /**
@@ -117,9 +154,11 @@ function addSyncDelay({ servers }) {
   const name = 'repl-diskless-sync-delay';
   const value = lineValue(template('redis.conf'), `${name} `);
   for (const { folder } of servers) {
-    editFile(confPath(folder, 'redis'), (text) =>
-      setLines(text, { [name]: Number(lineValue(text, `${name} `)) || value })
-    );
+    const file = confPath(folder, 'redis');
+    const current = lineValue(readFile(file), `${name} `);
+    if (Number(current)) continue;
+    editFile(file, (text) => setLines(text, { [name]: value }));
+    if (current !== undefined) say(`${file} now has ${name} ${value} instead of ${current}.`);
   }
 }
 
@@ -151,12 +190,13 @@ function reportRestartDelay(undelayed) {
 
 /**
  * Regenerates the scripts, and records the state of the running servers.
+ * @param {string[]} differing from `inspectFolder`
  * @returns {Promise<ReturnType<typeof addRestartDelay>>}
  */
-const refresh = () =>
+const refresh = (differing) =>
   withDeployment(async (deployment) => {
     normalizeFiles(deployment.folder);
-    regenerateFiles(deployment.folder);
+    regenerateFiles(deployment.folder, differing);
     addSyncDelay(deployment.folder);
     const undelayed = addRestartDelay(deployment.folder.servers);
 
@@ -170,10 +210,10 @@ const refresh = () =>
 async function update() {
   // The scripts of an earlier build would install an outdated copy of the folder without a check. So replace
   // them before such a copy is refused.
-  await withDeployment(async ({ folder }) => regenerateFiles(folder));
+  regenerateFiles(new DeploymentFolder(), inspectFolder());
   await currentFolder();
 
-  const undelayed = await refresh();
+  const undelayed = await refresh([]);
   if (undelayed.length === 0)
     return 'This folder has the current scripts and settings. Next: ./servers.sh install';
   const addLines = undelayed.some(({ missingLines }) => missingLines) ? 'add those lines, then ' : '';
@@ -182,9 +222,9 @@ async function update() {
 
 function readCa() {
   const ca = { key: readFile('ca.key'), crt: readFile('ca.crt') };
-  if (new X509Certificate(ca.crt).checkPrivateKey(createPrivateKey(ca.key))) return ca;
+  if (ifReadable(() => new X509Certificate(ca.crt).checkPrivateKey(createPrivateKey(ca.key)))) return ca;
   throw new Refusal(
-    'ca.key is not the key of the current CA. ' +
+    'ca.key is not the key of the current CA, in PEM format and without a passphrase. ' +
       'Copy the right one here, or delete it and run redis-native setup --renew to create a new CA.'
   );
 }
@@ -208,6 +248,7 @@ function checkCaIsDistributed() {
 
 /** @returns {Promise<string>} the message for the operator */
 async function renew() {
+  const differing = inspectFolder({ issuesCertificates: fs.existsSync('ca.key') });
   const folder = await currentFolder();
   if (!fs.existsSync('ca.key')) {
     // Everybody has to trust the new CA before a server presents a certificate from it.
@@ -215,7 +256,7 @@ async function renew() {
     editFile('ca.crt', (earlierCas) => ca.crt + earlierCas);
     writeFiles({ 'ca.key': ca.key, [INSTALL_PENDING_FILE]: NEW_CA });
     folder.addRevision('new CA');
-    await refresh();
+    await refresh(differing);
     return (
       'ca.key was missing, so a new CA was created. ' +
       'ca.crt now has the new and the old CA certificate. ' +
@@ -227,7 +268,7 @@ async function renew() {
   checkCaIsDistributed();
   writeFiles(Object.assign({}, ...folder.servers.map((server) => certificateFiles(server, readCa()))));
   folder.addRevision('new certificates');
-  await refresh();
+  await refresh(differing);
   return `Each server has a new certificate, valid for ${SERVER_DAYS} days. Next: ./servers.sh install`;
 }
 
@@ -290,9 +331,10 @@ async function replace(hosts) {
   }
 
   const [oldHost, newHost] = addresses.map(({ host }) => host);
+  const differing = inspectFolder({ changesAddress: true });
   await currentFolder();
   await withDeployment((deployment) => changeHost(deployment, oldHost, newHost));
-  await refresh();
+  await refresh(differing);
 
   return (
     `${newHost} replaces ${oldHost} in this folder. ` +

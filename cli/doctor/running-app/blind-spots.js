@@ -9,6 +9,7 @@ const { fromText, toText, translated } = require('../../shared/address');
 const { readEnvFile } = require('../../connection/env-files');
 const { addressMatcher, connectionsOfProcess, isUsualRedisPort } = require('../../connection/local-sockets');
 const { childrenAmong, ifReadable, processIds, sharesNamespace } = require('../../shared/processes');
+const { readOrSkip } = require('../oversized-files');
 const { locate } = require('./file-system');
 const { hasAddon } = require('./find-app');
 const { connectionVariables } = require('./settings');
@@ -83,7 +84,7 @@ function inContainer({ pid }, { sentinels, nodes }) {
 function inSettings({ pid, settings, nodeFlags }) {
   const spots = [];
   const visible = connectionVariables(settings.env);
-  const dotenv = ifReadable(() => readEnvFile(locate(pid, settings.env.DOTENV_CONFIG_PATH ?? '.env'))) ?? {};
+  const dotenv = readOrSkip(() => readEnvFile(locate(pid, settings.env.DOTENV_CONFIG_PATH ?? '.env'))) ?? {};
   const hidden = Object.keys(connectionVariables(dotenv)).filter((name) => !(name in visible));
   if (hidden.length > 0) {
     const text = `the app's .env file sets ${hidden.join(', ')}, and doctor cannot see whether the app has loaded it`;
@@ -113,6 +114,11 @@ function findHiddenSettings(app, facts, options, { peers, inUse }) {
     const text = `${file} (--env-file) has changed or disappeared since the app started`;
     spots.push({ text, advice: 'Check the file. The app reads it again when it restarts.' });
   }
+  for (const file of app.settings.oversizedEnvFiles)
+    spots.push({
+      text: `doctor has not read the variables in ${file} (--env-file)`,
+      advice: RUN_WITH_SETTINGS
+    });
 
   const rejecting = inUse.find(({ reach }) => REJECTED.test(reach.code ?? '') && !reach.holders);
   // A TLS handshake with a plain-text server can hang, which looks like a connection.

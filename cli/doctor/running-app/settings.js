@@ -5,7 +5,8 @@
 const fs = require('node:fs');
 const { setVariables } = require('../../connection/configuration');
 const { readEnvFile } = require('../../connection/env-files');
-const { commandLineOf, environmentOf, ifReadable, parentOf, startTimeOf } = require('../../shared/processes');
+const { commandLineOf, environmentOf, parentOf, startTimeOf } = require('../../shared/processes');
+const { readOrSkip, wasOversized } = require('../oversized-files');
 const { locate } = require('./file-system');
 const { parseNodeCommand } = require('./node-command');
 const { isClusterWorker, isLoadedByPm2, pm2NodeArgsOf, variablesOf } = require('./pm2-process');
@@ -15,6 +16,7 @@ const { isClusterWorker, isLoadedByPm2, pm2NodeArgsOf, variablesOf } = require('
  * @property {Record<string, string>} env all variables, including those from pm2 and `--env-file`
  * @property {string[]} nodeArgs the options of Node.js, in the order in which it applies them
  * @property {string[]} staleEnvFiles the `--env-file` files that have changed or disappeared since the start
+ * @property {string[]} oversizedEnvFiles those that are too large to read
  */
 
 /** Covers the rounding of the start time of a process. */
@@ -64,16 +66,18 @@ async function settingsOf(pid) {
 
   const fromFiles = {};
   const staleEnvFiles = [];
+  const oversizedEnvFiles = [];
   // Unlike its other options, Node.js finds this one also after the script.
   for (const { file, isOptional } of envFilesIn(args)) {
     // A cluster worker starts in the working directory of pm2, and moves to that of the app later.
     const path = locate(isClusterWorker(pid) ? parentOf(pid) : pid, file);
-    const variables = ifReadable(() => readEnvFile(path));
+    const variables = readOrSkip(() => readEnvFile(path));
     Object.assign(fromFiles, variables);
     const isStale = variables
       ? fs.statSync(path).mtimeMs > startTimeOf(pid) + START_TIME_TOLERANCE_MS
       : !isOptional;
-    if (isStale) staleEnvFiles.push(file);
+    if (wasOversized(path)) oversizedEnvFiles.push(file);
+    else if (isStale) staleEnvFiles.push(file);
   }
 
   // As in Node.js, a variable of the environment takes precedence over the files.
@@ -82,7 +86,7 @@ async function settingsOf(pid) {
   // In cluster mode, pm2 sets the app's variables only after Node.js has read NODE_OPTIONS.
   const { NODE_OPTIONS = '' } = { ...fromFiles, ...environmentOf(pid) };
   const nodeArgs = [...NODE_OPTIONS.split(/\s+/), ...parseNodeCommand(args).options];
-  return { env, nodeArgs, staleEnvFiles };
+  return { env, nodeArgs, staleEnvFiles, oversizedEnvFiles };
 }
 
 module.exports = {
