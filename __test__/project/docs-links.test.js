@@ -73,6 +73,7 @@ describe('links in Markdown files', () => {
 it('the headings that messages of released builds link to exist', () => {
   const links = [
     'MIGRATION.md#upgrade-jambonz',
+    'docs/operations.md#who-may-do-what',
     'docs/production.md#a-password-for-the-nodes',
     'docs/production.md#a-password-for-the-sentinels',
     'docs/production.md#an-outage-of-more-than-60-seconds',
