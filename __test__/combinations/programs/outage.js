@@ -4,6 +4,7 @@
 
 const assert = require('node:assert/strict');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { nextEvent } = require('../../support/next-event');
 const { outcome, range, soon, times, until } = require('../checks');
 const { QUEUES, RETRIES, SUBSCRIBES } = require('./exceptions');
 
@@ -54,6 +55,24 @@ module.exports = {
       await network.up();
       expect(await soon(replies), [2, [[null, 3]], 4, 5, '5', 1, [key('jobs'), 'a'], 1]);
       expect(await server('GET', key('n')), '5');
+    }
+  },
+
+  'queued-behind-blocking': {
+    rule: 'what is called behind a blocking command without a connection does not overtake earlier commands',
+    options: { retryStrategy: () => 400 },
+    isOwn: true,
+    except: QUEUES,
+    async run({ client, network, expect }) {
+      await client.ping();
+      await network.down();
+      const replies = [client.rpush('list', 'a'), client.blpop('jobs', 0), client.rpush('list', 'b')];
+      // After a failed attempt, the second connection is ready long before the main one.
+      await nextEvent(client, 'close');
+      await network.up();
+      expect(await soon(replies[2]), 2);
+      await client.rpush('jobs', 'job');
+      await Promise.all(replies);
     }
   },
 

@@ -1,6 +1,9 @@
 'use strict';
 
 // Random calls meet a fault that never ends. Each call must settle by its deadline, whatever was called before it.
+//
+// A blocking command first waits for the earlier commands, and each step of a scan has a deadline of its own. The
+// margin of `soon` allows for that.
 
 const assert = require('node:assert/strict');
 const { setTimeout: sleep } = require('node:timers/promises');
