@@ -1,5 +1,23 @@
 'use strict';
 
+// The error for an addon that cannot be loaded. Its `reason` is one of these:
+//
+// - `vendor`: the tarball was built for other platforms
+// - `bundled`: a bundler separated the JavaScript from the addon
+// - `missing`: the addon's package is not installed, because of --omit=optional or an incomplete lock file
+// - `uncompiled`: a package from git or a clone was not built, for example because of --ignore-scripts
+// - `libc`: the addon is for the other C library (glibc or musl)
+// - `foreign`: the addon is for another operating system or CPU
+// - `platform`: no addon exists for this platform
+// - `version`: the JavaScript and the addon have different versions, because of a partial update or an override
+// - `corrupt`: the file is missing, truncated or not an addon, for example a proxy's error page
+// - `glibc`: the system's glibc is too old
+// - `node`: Node.js is version 16 to 19
+// - `addons`: Node.js runs with --no-addons, or with --permission but without --allow-addons
+// - `noexec`: node_modules is on a noexec volume
+// - `threads`: the process cannot start a thread, because of `ulimit -u` or a container's limit
+// - `refused`: the system's dynamic loader reported another error, which the message quotes
+
 const fs = require('node:fs');
 const path = require('node:path');
 const { RedisError } = require('../../errors');

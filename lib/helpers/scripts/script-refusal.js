@@ -1,7 +1,7 @@
 'use strict';
 
-// Decides whether plain commands may replace a script that has failed. They may only if the script is known not to
-// have run, because a proxy that loses its server also replies with an error.
+// Decides whether plain commands may replace a script that has failed. They may only after a refusal, because a
+// proxy that loses its server also replies with an error. For an unknown error, the refusal is inferred from probes.
 
 /** @import { Client } from '../types' */
 
