@@ -1,8 +1,8 @@
 // test: download:pm2@6 download:pm2@7
 'use strict';
 
-// Follows "Keep the SBCs running" of docs/production.md. pm2 is real. systemd only checks its line, and Docker does
-// not run, so a shell passes the variable of those two to the app.
+// Follows "Keep the SBCs running" of docs/production.md. pm2 is real. systemd only checks its line and its command,
+// and Docker does not run, so a shell passes the variable of those two to the app.
 
 const assert = require('node:assert/strict');
 const { spawnSync } = require('node:child_process');
@@ -91,6 +91,15 @@ describe('an app that leaves a failed count unhandled, as the SBCs do', () => {
     assert.doesNotMatch(stderr, /sbc-inbound/);
 
     assert.equal(runWith(line.replace('Environment=', '')).outcome, 'warned');
+  });
+
+  it('is reloaded with a command that systemctl accepts', { skip: noSystemd }, () => {
+    const [, command] = /`sudo (systemctl [^`]+)`/.exec(SECTION);
+    // Offline, systemctl checks the command, but does not send it to the systemd of this machine.
+    const statusOf = (line) =>
+      spawnSync('sh', ['-c', line], { env: { ...process.env, SYSTEMD_OFFLINE: '1' } }).status;
+
+    assert.deepEqual([statusOf(command), statusOf(`${command}-misspelled`)], [0, 1]);
   });
 
   it('still loads the exporter if the flag is added to NODE_OPTIONS', () => {
