@@ -889,14 +889,7 @@ declare namespace createHelpers {
      */
     | 'REDIS_PROMOTION_ABANDONED';
 
-  /**
-   * The argument of the `failover` event.
-   *
-   * @example
-   * client.on('failover', ({ from, to, commands }) => {
-   *   console.log(`${from} -> ${to}: ${commands.held} commands waited up to ${commands.longestWait} ms`);
-   * });
-   */
+  /** The argument of the `failover` event. docs/guide.md has an example. */
   export interface FailoverReport {
     /** The `host:port` of the old master. */
     from?: string;

@@ -1,6 +1,19 @@
 'use strict';
 
 // Computes the results of a run, with the field names that --json prints.
+//
+// The demo exits with the code 1 if any of these happens. In a comparison, only the results of this package count.
+//
+// - A list item is duplicated, or an acknowledged item is missing, except as described below.
+// - A cached prompt or a login token has the wrong value.
+// - A command hangs, or an app crashes.
+//
+// The last writes to a failed master can be lost with any client. The demo counts them as lost, and says why. A
+// missing item still fails the demo if a later item was replicated, if the new master acknowledged it, or if the
+// failover was planned. An RPUSH that was rejected with ERR_REDIS_MAYBE_EXECUTED does not fail the demo.
+//
+// The apps do not use the helper `pushBack`. It retries as it does in realtimedb-helpers, so it can add an item
+// twice.
 
 const { toShared } = require('../scripts/workload/clock');
 const { firstWriteAfter, judge } = require('../scripts/workload/oracle');

@@ -1,7 +1,8 @@
 'use strict';
 
 // Targets about time. Each one is relative to something that the same run has measured without the client under test,
-// so that a slow machine moves the limit too. The observer is the plain client of `PromotionWatch`, which polls each node.
+// so that a slow machine moves the limit too, but a slow client does not. The observer is the plain client of
+// `PromotionWatch`, which polls each node.
 
 /** @import { TimeTarget } from './types' */
 

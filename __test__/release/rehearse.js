@@ -1,5 +1,12 @@
 'use strict';
 
+// Runs the commands of docs/building.md and the steps of the workflows in a copy of the clone. It publishes to a
+// local Verdaccio registry, and does not use your credentials. The addons for other platforms are placeholders unless
+// you pass `-- --binaries FOLDER`.
+//
+// The rehearsal skips the jobs that compile, or that need Docker or macOS. It does not test `gh`, the crates' SBOM,
+// trusted publishing or provenance.
+
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');

@@ -1,6 +1,8 @@
 'use strict';
 
 // Runs the commands of a page verbatim, with the packed package, on the hosts of machines.sh.
+//
+// With DEBUG=1, the commands are printed.
 
 const assert = require('node:assert/strict');
 const { spawn, spawnSync } = require('node:child_process');

@@ -1,6 +1,9 @@
 'use strict';
 
 // What can be wrong with a running deployment. Some of these are harmless, alone or in most shapes.
+//
+// A new entry changes which deployment each random seed builds. So check that the seeds in
+// __test__/doctor/truth.test.js still include deployments that survive a failover and ones that do not.
 
 const fs = require('node:fs');
 const path = require('node:path');

@@ -1,5 +1,8 @@
 'use strict';
 
+// Measures the server. If SLOWLOG has recorded a slow read with all of its arguments, the benchmark repeats the read,
+// and counts it only if it is slow again.
+
 /** A command that takes longer than this counts as slow, because it blocks all other clients. */
 const SLOW_MICROSECONDS = 2000;
 /** A command counts as slow only if it is slow this many more times. */

@@ -1,5 +1,12 @@
 'use strict';
 
+// To create a finding, pass its id as a string literal to `ok`, `advisory`, `warning`, `appFailure` or
+// `failoverFailure`. The last three affect the exit code. Name the finding's servers with `about` or `aboutEach`, so
+// that --watch can follow it.
+//
+// The two kinds of failure also change doctor's verdict, and stop the `failover` command if the finding's topic is in
+// `BLOCKING_TOPICS` of cli/failover/preflight.js.
+
 const { FINDINGS } = require('./finding-table');
 
 /** @typedef {import('./types').Finding} Finding */

@@ -1,5 +1,8 @@
 'use strict';
 
+// Commands are measured where their promises are settled. So the application's promises stay unchanged, and no
+// command is timed unless something observes the result.
+
 // The fallback lets an unsupported Node.js version get as far as the LoadError that explains the problem.
 const { tracingChannel = () => /** @type {never} */ ({}) } = require('node:diagnostics_channel');
 const { performance } = require('../clock');

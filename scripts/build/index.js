@@ -1,5 +1,8 @@
 'use strict';
 
+// The build does not use @napi-rs/cli. Running cargo and copying the library does the same job, and that tool's
+// loader reports the wrong cause if an addon does not load.
+
 const { createHash } = require('node:crypto');
 const fs = require('node:fs');
 const path = require('node:path');

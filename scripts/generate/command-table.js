@@ -1,6 +1,8 @@
 'use strict';
 
 // Writes lib/commands/command-table.js from what running servers say of themselves (COMMAND).
+//
+// The commands of Redis modules are listed in `MODULES`, and get no method.
 
 const fs = require('node:fs');
 const path = require('node:path');

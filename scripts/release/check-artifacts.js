@@ -1,5 +1,9 @@
 'use strict';
 
+// The release checks. This script checks the size of a tarball or a Linux addon. It also checks that an addon needs
+// no glibc newer than 2.17 and no library except libc, and has no injected panics. `npm test` makes all these checks
+// except that of the glibc version.
+
 const fs = require('node:fs');
 const path = require('node:path');
 const { PLATFORMS } = require('../../lib/connection/native/platforms');

@@ -1,5 +1,7 @@
 'use strict';
 
+// A TCP proxy that delays, holds or cuts traffic, or resets a connection.
+
 const { once } = require('node:events');
 const net = require('node:net');
 const { ProxyConnection } = require('./chaos-connection');

@@ -1,5 +1,7 @@
 'use strict';
 
+// Cleans up the servers' processes and folders. A test can register others, which are then cleaned up too.
+
 const fs = require('node:fs');
 const os = require('node:os');
 const path = require('node:path');

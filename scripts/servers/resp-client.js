@@ -1,5 +1,7 @@
 'use strict';
 
+// A minimal Redis client that is independent of the code under test.
+
 const { EventEmitter } = require('node:events');
 const net = require('node:net');
 const tls = require('node:tls');

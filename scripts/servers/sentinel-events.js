@@ -1,5 +1,7 @@
 'use strict';
 
+// Records the events that the Sentinels publish, and lets a test wait for one.
+
 const { EventEmitter } = require('node:events');
 const { performance } = require('node:perf_hooks');
 const { connectResp } = require('./resp-client');

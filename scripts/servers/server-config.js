@@ -1,5 +1,7 @@
 'use strict';
 
+// Implements the option `settings` of the test servers.
+
 const { documentedLines } = require('./documented-config');
 
 /**

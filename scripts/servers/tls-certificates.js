@@ -1,5 +1,7 @@
 'use strict';
 
+// Creates valid and invalid TLS certificates.
+
 const { execFile } = require('node:child_process');
 const { createHash } = require('node:crypto');
 const fs = require('node:fs/promises');

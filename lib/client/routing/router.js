@@ -36,6 +36,8 @@ const { AuxPool } = require('./aux-pool');
  * While a blocking command occupies the main connection, the first other command opens an auxiliary connection.
  * Commands return to the main connection when neither has pending replies, which preserves their order. They
  * also return if the main connection is free before the auxiliary one has connected.
+ *
+ * In some cases, such as while keys are watched, the blocking command moves to an auxiliary connection instead.
  */
 class Router {
   #owner;

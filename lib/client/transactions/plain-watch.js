@@ -1,5 +1,7 @@
 'use strict';
 
+// WATCH with `sharedWatch: false`. The commands are sent as they are.
+
 const { IDEMPOTENT, KEYLESS, UNWATCH, USER_TIMEOUT, WATCH, withRetry } = require('../../commands/delivery');
 const { ReplyError } = require('../../errors');
 

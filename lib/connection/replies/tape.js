@@ -1,5 +1,10 @@
 'use strict';
 
+// Reads the reply tape. The decoder does not build a tree of values. It writes a reply as a sequence of 32-bit
+// tokens, and appends the reply's strings to three buffers: one for ASCII, one for UTF-16 and one for bytes
+// (src/resp/tape/). JavaScript reads the tokens from a shared array. It gets the text as a few large strings, and
+// slices each value from those (text-cursor.js).
+
 const { ReplyError } = require('../../errors');
 const { TOKENS } = require('../native/shared');
 const { shapeOf, toObject } = require('./hash-object');
