@@ -26,7 +26,7 @@ describe('following the advice for a deployment without a master', { concurrency
     });
   }
 
-  it('the last two steps are enough after a normal shutdown', async (t) => {
+  it('starting the last master first is enough after a normal shutdown', async (t) => {
     const deployment = new Deployment({ appendOnly: false, priorities: [100, 100, 100] });
     t.after(() => deployment.stop());
     await deployment.start();

@@ -279,6 +279,14 @@ describe('the advice for a stopped master', () => {
     assert.doesNotMatch(report, /\bstart th/i);
   });
 
+  it('does not blame the TLS settings if the master hangs in the handshake', () => {
+    const facts = killed([running, running]);
+    facts.nodes[0].reach = failedReach('ETIMEDOUT', 'the TLS handshake timed out', { failedStep: 'tls' });
+    facts.tls[0] = { address: facts.nodes[0].address, ok: false, failure: 'no handshake within 2000 ms' };
+    assert.match(adviceIn(facts)[0], /^Do not start .* The server is hung/);
+    assert.doesNotMatch(adviceIn(facts).join(' '), /plain text/);
+  });
+
   it('is to start it if it has no Sentinels', () => {
     const facts = standaloneFacts();
     facts.nodes[0].reach = FAULTS['is killed'];

@@ -18,8 +18,12 @@ const REASON = 'it would load older data from its disk, and the replicas would c
 const LEAVE_STOPPED = `Do not start or restart the master until a replica is promoted: ${REASON}.`;
 const LOSS = 'The writes of the last seconds can be lost.';
 const IF_ALONE =
-  'The Sentinels may have forgotten its replicas. If it has never had one, it is safe to start.';
+  'The Sentinels list no replica, but may have forgotten running ones. ' +
+  'You can skip that page only if this deployment has never had a second node.';
 const POSTPONED = 'Leave this as it is, and follow the advice for the master. Run doctor again after that.';
+
+/** @type {FindingId[]} */
+const ABOUT_PASSWORDS = ['cannot-rejoin', 'replica-refuses-credentials', 'sentinel-refuses-credentials'];
 
 /**
  * @param {string} replica the address of a new node
@@ -58,10 +62,11 @@ function decide(facts, fails) {
   const canElect = leaders.length >= majorityOf(sentinels).needed && !fails('votes-denied', 'quorum-check');
   if (canElect || isUnderWay) return isFailoverNear(sentinels) ? `${wait} ${FAILOVER_NEAR}` : wait;
   return (
-    `${LEAVE_STOPPED} If the master is really down, and not just cut off from this machine, ` +
+    `${LEAVE_STOPPED} If the master is really down or hung, and not just cut off from this machine, ` +
     'first promote the running replica: run ./servers.sh install in the folder that setup wrote, ' +
     `or run SENTINEL FAILOVER ${nameArgument(facts)} on Sentinel ${leaders[0].address} as an operator ` +
-    `(${DOCS}/operations.md#log-in-with-redis-cli). If the reply is NOGOODSLAVE, repeat the command every few seconds. ${LOSS}`
+    `(${DOCS}/operations.md#log-in-with-redis-cli). If the reply is NOGOODSLAVE, repeat the command every few seconds, ` +
+    `and run doctor again if a minute passes. ${LOSS}`
   );
 }
 
@@ -72,7 +77,7 @@ function decide(facts, fails) {
 const mayChangeServers = (finding) =>
   finding.level !== 'ok' &&
   ['sentinels', 'failover', 'nodes'].includes(finding.topic) &&
-  !finding.id.endsWith('-refuses-credentials') &&
+  !ABOUT_PASSWORDS.includes(finding.id) &&
   kindOf(finding) !== 'design' &&
   harmOf(finding) !== 'tuning';
 
@@ -93,7 +98,11 @@ function withMissingMaster(facts, findings) {
   /** @type {(finding: Finding) => Finding} */
   const advised = (finding) => {
     if (finding === unreachable) return { ...finding, advice: `${decision} ${finding.advice}` };
-    return finding !== cause && mayChangeServers(finding) ? { ...finding, advice: POSTPONED } : finding;
+    // A hung master also fails the TLS handshake, which is no reason to change the TLS settings.
+    const isSymptom = finding.id === 'tls-no-handshake' && finding.servers?.[0] === cause.servers?.[0];
+    return finding !== cause && (isSymptom || mayChangeServers(finding))
+      ? { ...finding, advice: POSTPONED }
+      : finding;
   };
   const { consequence, ...first } = advised(cause);
   return [{ ...first, isFirst: true }, ...findings.filter((one) => one !== cause).map(advised)];

@@ -250,7 +250,7 @@ function checkGroup({ sentinels, configuration, nodes: [master] }) {
       : 'If they are stopped and the master is running, start the Sentinels.';
     const advice =
       `Check the Sentinels' addresses and the firewall. ${start} ` +
-      `If the master has stopped, start nothing yet, and follow ${RECOVERY_PAGE} instead. ` +
+      `If the master may have stopped, start nothing yet, and follow ${RECOVERY_PAGE} instead. ` +
       'Do not restart an app until a Sentinel replies.';
     const finding = master
       ? failoverFailure(

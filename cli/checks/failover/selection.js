@@ -106,7 +106,7 @@ function obstacleOf(replica, { master }, scene) {
   if (!isAvailable(replica) && isHung(node))
     return because(
       'is hung',
-      'Its process accepts connections, but does not reply. Check its load, log and disk.'
+      `${address} accepts connections, but does not reply: check its load, log and disk, and restart it if this persists.`
     );
   if (!isAvailable(replica))
     return because('is down', `Start the replica. ${resetAdvice(scene.facts.sentinels)}`);
