@@ -94,6 +94,13 @@ it('a proxy that reports a timeout for every script gets no plain command', asyn
   }
 });
 
+it('a refusal that quotes a key with the word "timeout" is still a refusal', async (t) => {
+  const { incrKey, proxy } = await setUp(t, NO_SCRIPTS);
+  const refusal = Buffer.from("-ERR unsupported command EVAL for 'call:timeout'\r\n");
+  proxy.rewriteReply = (reply) => (reply.includes('NOPERM') ? refusal : reply);
+  assert.equal(await incrKey('call:timeout'), 1);
+});
+
 it('after an ACL has denied everything for a moment, every helper uses its script again', async (t) => {
   const login = { username: 'app', password: 'secret' };
   const { server, logger, ...h } = await setUp(t, { users: ['app on >secret ~* +@all'] }, login);

@@ -28,14 +28,24 @@ const refusesEval = (refusal) => REFUSAL_OF_EVAL.test(refusal.message);
 /** @param {any} error */
 const mayBeRefusal = (error) =>
   error?.name === 'ReplyError' &&
-  (REFUSAL.test(error.message) || ![TIMEOUT, ...OTHER_ERRORS].some((pattern) => pattern.test(error.message)));
+  (REFUSAL.test(error.message) || !OTHER_ERRORS.some((pattern) => pattern.test(error.message)));
+
+/**
+ * @param {Error} error
+ * @param {unknown} [key] of the script. A proxy may quote it, and its words say nothing about the cause
+ */
+function isTimeout({ message }, key = '') {
+  const name = String(key);
+  return TIMEOUT.test(TIMEOUT.test(name) ? message.replace(name, '') : message);
+}
 
 /**
  * @param {any} error of a script
  * @returns {boolean} true if Redis itself has refused the script, which therefore has not run
  */
 const isRedisRefusal = (error) =>
-  mayBeRefusal(error) && (REFUSAL.test(error.message) || LUA_ERROR.test(error.message));
+  mayBeRefusal(error) &&
+  (REFUSAL.test(error.message) || (LUA_ERROR.test(error.message) && !isTimeout(error)));
 
 /**
  * Proxies and managed services each refuse a script in their own words. So an unknown error counts as a refusal if a
@@ -47,12 +57,13 @@ const isRedisRefusal = (error) =>
  * @returns {Promise<boolean>}
  */
 async function isProxyRefusal(client, error, key, probe) {
-  if (!mayBeRefusal(error) || LOST_SERVER.test(error.message)) return false;
-  if (!mayBeRefusal(await errorOf(probe))) return false;
+  const isRefused = (/** @type {any} */ it) => mayBeRefusal(it) && !isTimeout(it, key);
+  if (!isRefused(error) || LOST_SERVER.test(error.message)) return false;
+  if (!isRefused(await errorOf(probe))) return false;
 
   const plainError = await errorOf(() => client.exists(key));
   const hasReachedServer = plainError === undefined || plainError.code === 'NOPERM';
-  return hasReachedServer && mayBeRefusal(await errorOf(probe));
+  return hasReachedServer && isRefused(await errorOf(probe));
 }
 
 /**
