@@ -50,7 +50,7 @@ export interface Native {
   submit(count: number): void;
   submitLarge(parts: (string | Uint8Array)[]): void;
   decide(id: number, isUnchanged: boolean): boolean;
-  awaitMain(awaitsMain: boolean): void;
+  adoptOutageOf(main: Native): void;
   drain(): Texts;
   fieldsOfShape(number: number): string[];
   takeNotices(): Notice[];

@@ -9,6 +9,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../..');
 const { stateOf } = require('../../lib/client/handle');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 
 let server;
@@ -290,4 +291,17 @@ it('with enableOfflineQueue: false, commands wait while only the auxiliary conne
   await admin.multi().client('KILL', 'ID', id).client('PAUSE', 200, 'ALL').exec();
   await sleep(50);
   assert.equal(await strict.get('k'), 'v');
+});
+
+it('after an outage, the main connection gets the last place at maxclients', async (t) => {
+  const late = client.duplicate({ retryStrategy: () => 400 }).on('error', () => {});
+  t.after(() => late.disconnect());
+  const id = await late.client('ID');
+  await admin.config('SET', 'maxclients', 2);
+  await Promise.all([nextEvent(late, 'close'), admin.client('KILL', 'ID', id)]);
+
+  const replies = Promise.all([late.get('k'), late.blpop('jobs', 0.01), late.get('k')]);
+  await nextEvent(late, 'close');
+  await admin.config('SET', 'maxclients', 3);
+  assert.deepEqual(await replies, ['v', null, 'v']);
 });

@@ -130,6 +130,15 @@ describe('an outage that outlasts the deadline for a connection', () => {
     await Promise.all(clients.map((client) => assert.rejects(client.ping(), refused)));
   });
 
+  it('fails a command behind a blocking one too if the server refuses connections', async (t) => {
+    const { master, direct } = await network(t);
+    await master.setMode('refuse');
+
+    const { client } = helpersFor(direct);
+    const replies = [client.get('a'), client.blpop('jobs', 0.01), client.get('b')];
+    await Promise.all(replies.map((reply) => assert.rejects(reply, { ...LATE, message: /ECONNREFUSED/ })));
+  });
+
   it('fails a command if a server that was silent refuses connections', async (t) => {
     const { master, direct } = await network(t);
     await master.setMode('swallow');

@@ -99,9 +99,14 @@ class Connection {
 
   /** Starts to connect. */
   open() {
+    this.superviseRequests();
+    this.native.connect();
+  }
+
+  /** Begins to receive the results of requests, which can also expire before the connection is opened. */
+  superviseRequests() {
     this.allowExit ??= sweepRegularly(this);
     this.listen();
-    this.native.connect();
   }
 
   get keepsProcessAlive() {

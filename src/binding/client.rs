@@ -186,10 +186,10 @@ impl NativeClient {
         self.session.client.decide(id, is_unchanged)
     }
 
-    /// Holds all requests while the main connection has earlier ones, or releases them.
+    /// See [`crate::client::Client::adopt_outage_of`].
     #[napi(catch_unwind)]
-    pub fn await_main(&self, awaits_main: bool) {
-        self.session.client.await_main(awaits_main);
+    pub fn adopt_outage_of(&self, main: &NativeClient) {
+        self.session.client.adopt_outage_of(&main.session.client);
     }
 
     /// Returns everything that is ready; see [`Exchange::drain`].

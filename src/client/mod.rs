@@ -139,6 +139,15 @@ impl Client {
         self.dispatcher().make_auxiliary_of(&main.dispatcher(), clock_offset);
     }
 
+    /// Gives the requests of an auxiliary connection the deadlines and errors of the outage of `main`. It is for a
+    /// connection that makes no attempts of its own yet.
+    pub fn adopt_outage_of(&self, main: &Self) {
+        let directives = main.dispatcher().outage();
+        for directive in directives {
+            self.direct(directive);
+        }
+    }
+
     /// True for a connection in `MONITOR`.
     pub fn is_monitor(&self) -> bool {
         self.protocol == ProtocolMode::Monitor
@@ -228,13 +237,6 @@ impl Client {
         flush_or_wait(&mut dispatcher);
         self.outbox.push(&mut tape);
         is_emptied
-    }
-
-    /// Holds or releases the requests of an auxiliary connection.
-    pub fn await_main(&self, awaits_main: bool) {
-        let mut dispatcher = self.dispatcher();
-        dispatcher.await_main(awaits_main);
-        flush_or_wait(&mut dispatcher);
     }
 
     /// Reads on the calling thread what has arrived. The runtime continues if there is more than JavaScript should

@@ -102,6 +102,10 @@ impl Deadlines {
         self.next
     }
 
+    pub fn outage(&self) -> Outage {
+        self.outage
+    }
+
     pub fn expired(&self) -> u64 {
         self.expired
     }

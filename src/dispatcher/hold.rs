@@ -7,8 +7,6 @@ use super::{Flags, Gate, Request, SilenceHold};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Hold {
     NoConnection,
-    /// The client's main connection has earlier requests, which this auxiliary one must not overtake.
-    MainConnection,
     /// The node is not the master any more, or is not known to be.
     NextMaster,
     Refusing,
@@ -53,7 +51,6 @@ impl Hold {
     pub fn describe(self) -> &'static str {
         match self {
             Self::NoConnection => "there is no connection",
-            Self::MainConnection => "an earlier command on the main connection has no reply yet",
             Self::NextMaster => "the client waits for the next master",
             Self::Refusing => "the server refuses all commands",
             Self::Failover => "writes wait because the master is silent or may be replaced",
@@ -80,7 +77,6 @@ impl Hold {
 pub struct Admission {
     pub gate: Gate,
     pub is_connected: bool,
-    pub awaits_main: bool,
     /// Nothing more is written to the socket, not even the rest of a request.
     pub is_ending: bool,
     pub needs_select: bool,
@@ -128,8 +124,6 @@ impl Admission {
 
         if !is_admitted {
             self.gate.hold()
-        } else if self.awaits_main {
-            Some(Hold::MainConnection)
         } else if self.needs_select {
             Some(Hold::Select)
         } else if self.writes.is_some() && !flags.contains(Flags::PASSES) {

@@ -148,8 +148,6 @@ pub struct Dispatcher {
     reply_search: Option<OversizedReplySearch>,
     /// When the previous connection last received data.
     last_reply: Millis,
-    /// See [`Hold::MainConnection`].
-    awaits_main: bool,
     closed: bool,
     counters: Counters,
     /// A warning that the client has not emitted yet.
@@ -175,7 +173,6 @@ impl Dispatcher {
             first_replicas: FirstReplicas::default(),
             reply_search: None,
             last_reply: 0,
-            awaits_main: false,
             closed: false,
             counters: Counters::default(),
             warning: None,
@@ -330,9 +327,10 @@ impl Dispatcher {
         self.watched.decide(&mut self.queue, id, is_unchanged, tape)
     }
 
-    /// Begins or ends [`Hold::MainConnection`].
-    pub fn await_main(&mut self, awaits_main: bool) {
-        self.awaits_main = awaits_main;
+    /// The kind and the cause of the current outage, as directives for another dispatcher.
+    pub fn outage(&self) -> [Directive; 2] {
+        let cause = self.node.cause_or("").to_owned();
+        [Directive::Outage(self.deadlines.outage()), Directive::Cause(cause)]
     }
 
     /// Ends the undecided transactions as conflicts, because the process exits and JavaScript decides no more.
@@ -424,7 +422,6 @@ impl Dispatcher {
         Admission {
             gate: self.node.gate(),
             is_connected: self.is_connected(),
-            awaits_main: self.awaits_main,
             is_ending: link.is_some_and(Link::is_ending),
             needs_select: link.is_some_and(Link::needs_select),
             is_replay_log_full: self.replay.is_full(),

@@ -67,7 +67,7 @@ module.exports = {
       await client.ping();
       await network.down();
       const replies = [client.rpush('list', 'a'), client.blpop('jobs', 0), client.rpush('list', 'b')];
-      // After a failed attempt, the second connection is ready long before the main one.
+      // A second connection that did not wait would be ready long before the main one.
       await nextEvent(client, 'close');
       await network.up();
       expect(await soon(replies[2]), 2);

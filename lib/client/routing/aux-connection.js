@@ -166,16 +166,10 @@ class AuxConnection extends Connection {
    */
   openAfter(earlier) {
     this.#isOpeningPostponed = true;
-    this.native.awaitMain(true);
     earlier.then(() => {
-      this.native.awaitMain(false);
-      this.#openIfPostponed();
+      this.#isOpeningPostponed = false;
+      if (this.#state !== 'closed') this.open();
     });
-  }
-
-  #openIfPostponed() {
-    if (this.#isOpeningPostponed && this.#state !== 'closed') this.open();
-    this.#isOpeningPostponed = false;
   }
 
   /**
@@ -298,11 +292,14 @@ class AuxConnection extends Connection {
     return requests;
   }
 
-  /** Lets requests wait in the addon, which enforces their deadlines only if it is trying to connect. */
-  stopHolding() {
-    if (this.#state !== 'new') return;
-    this.#submitHeld('open');
-    this.#openIfPostponed();
+  /** Lets requests wait in the addon, because the main connection is lost or has failed to connect. */
+  onMainLost() {
+    if (this.#state === 'new') this.#submitHeld('open');
+    if (!this.#isOpeningPostponed || this.#state !== 'open') return;
+
+    // This connection must not connect before the main one, whose place it could take at `maxclients`.
+    this.superviseRequests();
+    this.native.adoptOutageOf(this.#owner.main().native);
   }
 
   /**

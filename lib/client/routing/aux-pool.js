@@ -44,7 +44,7 @@ class AuxPool {
 
   /**
    * @param {number} database
-   * @param {Promise<unknown>} [after] the connection sends nothing before this promise has resolved, so that its
+   * @param {Promise<unknown>} [after] the connection opens only after this promise has resolved, so that its
    *   commands do not overtake earlier ones
    * @returns {AuxConnection} a connection that belongs to the caller until `release` or `discard`
    */

@@ -224,7 +224,7 @@ class Router {
    * The addon's deadlines and queue limits then apply to them.
    */
   mainLost() {
-    for (const aux of this.auxiliary) aux.stopHolding();
+    for (const aux of this.auxiliary) aux.onMainLost();
   }
 
   /** Closes the auxiliary connections and rejects their pending commands. */

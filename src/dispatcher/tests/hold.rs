@@ -34,13 +34,3 @@ fn the_limits_do_not_apply_to_reads_that_are_sent() {
     assert_eq!(harness.client.load().counters.overflowed, 2);
     assert_eq!(harness.sent(), "set k v; get other");
 }
-
-#[test]
-fn requests_that_await_the_main_connection_are_limited_and_keep_their_order() {
-    let mut harness = Harness::with(|settings| settings.limits.commands = 2, "role:master");
-    harness.client.await_main(true);
-    harness.submit(&[("set a v", SET), ("get b", READ), ("get c", READ)]);
-    assert_eq!((harness.sent(), harness.settled()), (String::new(), "get c = QUEUE_FULL".into()));
-    harness.client.await_main(false);
-    assert_eq!(harness.sent(), "set a v; get b");
-}
