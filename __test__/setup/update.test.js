@@ -184,7 +184,8 @@ describe('setup and the bytes of a file', () => {
         write(folder, name, '# a\n');
       assert.equal((await folder.setup('--update')).code, 0);
       const before = folder.contents();
-      folder.edit(/^(?!\.gitignore)/, fromWindows);
+      folder.edit(/^(?!\.gitignore|.*42)/, fromWindows);
+      folder.edit(/42/, (text) => text.replaceAll('\n', '\r'));
 
       assert.equal((await folder.setup('--update')).code, 0);
       assert.deepEqual(folder.contents(), before);
@@ -292,8 +293,19 @@ describe('setup and a damaged source', () => {
   it('names a file above the size limit', () =>
     assertEachRefused(SETTINGS.map((name) => [name, overLimit, 'is larger than 1 MiB'])));
 
-  it('does not take a server.env without an account for one of Redis', () =>
-    assertEachRefused([[`${HOSTS[0]}/server.env`, () => '', 'needs the line ACCOUNT=']]));
+  it('restores an emptied server.env from the others, and does not guess if all are empty', async () => {
+    const folder = folderOf(COMMITS.at(-1));
+    folder.edit(/server\.env/, (text) => text.replace('ACCOUNT=redis', 'export ACCOUNT="valkey" # ours'));
+    folder.edit(/41.server\.env/, () => '');
+    assert.equal((await folder.setup('--update')).code, 0);
+    assert.match(
+      folder.read(`${HOSTS[0]}/server.env`),
+      /^PROGRAM=\/usr\/bin\/valkey-server\nACCOUNT=valkey$/m
+    );
+
+    folder.edit(/server\.env/, () => '');
+    await assertRefused(folder, /41\/server\.env needs the line ACCOUNT=/);
+  });
 });
 
 describe('setup and an edit in a generated file', () => {

@@ -123,7 +123,7 @@ function readFile(name) {
 
   const text = decode(bytes)
     .replace(/^\uFEFF/, '')
-    .replaceAll('\r\n', '\n');
+    .replaceAll(bytes.includes('\n') ? '\r\n' : '\r', '\n');
   return ['redis.conf', 'sentinel.conf'].includes(path.basename(name)) ? normalizeConf(text) : text;
 }
 

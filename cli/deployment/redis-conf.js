@@ -76,8 +76,9 @@ const hashRuleOf = (password) => `#${createHash('sha256').update(password).diges
 function acceptedPassword(rules, candidates) {
   const current = rules.slice(rules.findLastIndex((rule) => /^(?:reset|resetpass|nopass)$/i.test(rule)) + 1);
   const written = current.flatMap((rule) => (rule.startsWith('>') ? rule.slice(1) : []));
+  const hasHash = current.some((rule) => rule.startsWith('#'));
 
-  return [...written, ...candidates].find((password) => {
+  return [...written, ...(hasHash ? candidates : [])].find((password) => {
     const hash = hashRuleOf(password);
     const additions = [`>${password}`, hash];
     const removals = [`<${password}`, hash.replace('#', '!')];

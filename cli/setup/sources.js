@@ -4,7 +4,7 @@
 
 const { X509Certificate } = require('node:crypto');
 const fs = require('node:fs');
-const { lineValue, readFile } = require('../deployment/folder');
+const { readFile } = require('../deployment/folder');
 const { Refusal } = require('../deployment/servers');
 const { ifReadable } = require('../shared/processes');
 
@@ -73,14 +73,6 @@ function checkSources(folder, { issuesCertificates = false, changesAddress = fal
   // `readFile` refuses a file that is too large, or is not text.
   for (const name of ['operator.env', ...withAddresses, ...ofServers])
     if (fs.existsSync(name)) readFile(name);
-
-  // The first server's file says whether the deployment uses Redis or Valkey.
-  const settings = `${servers[0].folder}/server.env`;
-  if (fs.existsSync(settings) && !/^[\w.-]+$/.test(lineValue(readFile(settings), 'ACCOUNT=') ?? '')) {
-    throw new Refusal(
-      `${settings} needs the line ACCOUNT=redis or ACCOUNT=valkey, without quotation marks or a comment.`
-    );
-  }
 
   checkCa(folder, issuesCertificates);
 }

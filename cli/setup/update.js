@@ -26,6 +26,7 @@ const { SERVER_DAYS, certificateFiles, createCa } = require('./certificates');
 const { CA_FILE } = require('./files');
 const { generatedFiles } = require('./generated-files');
 const { addRestartDelay } = require('./restart-delay');
+const { readServerSettings } = require('./server-settings');
 const { checkSources } = require('./sources');
 const { template, withPasswords } = require('./template');
 
@@ -86,37 +87,13 @@ const currentFolder = () =>
   });
 
 /**
- * @param {string} folder of a server
- * @returns {string | undefined} PROGRAM of its server.env, unless that is the path in a package, which follows ACCOUNT
- */
-function ownProgramOf(folder) {
-  const settings = ifReadable(() => readFile(`${folder}/server.env`)) ?? '';
-  const [, , program] =
-    /^(["']?)(\/[\w./+@-]+)\1(?:\s+#.*)?$/.exec(lineValue(settings, 'PROGRAM=') ?? '') ?? [];
-  return /^\/usr\/bin\/(?:redis|valkey)-server$/.test(program) ? undefined : program;
-}
-
-/**
  * @param {DeploymentFolder} folder
  * @returns {import('../deployment/folder').Files} the generated files, as they should be
  */
 function regeneratedFiles(folder) {
   const { servers, old } = folder;
-  const first = servers[0].folder;
-  // In a folder without server.env, server.sh has the settings.
-  const settings = readFile(
-    fs.existsSync(`${first}/server.env`) ? `${first}/server.env` : `${first}/server.sh`
-  );
-
-  const layout = {
-    servers,
-    old,
-    compose: fs.existsSync(`${first}/compose.yaml`),
-    flavour: lineValue(settings, 'ACCOUNT=') ?? 'redis',
-    version: lineValue(settings, 'VERSION='),
-    programs: Object.fromEntries(servers.map((server) => [server.folder, ownProgramOf(server.folder)]))
-  };
-
+  const compose = fs.existsSync(`${servers[0].folder}/compose.yaml`);
+  const layout = { servers, old, compose, ...readServerSettings(servers) };
   const passwords = readPasswords(folder);
   return withPasswords(generatedFiles(layout, readFile('ca.crt')), (placeholder) => passwords[placeholder]);
 }

@@ -1,0 +1,50 @@
+'use strict';
+
+// The settings in server.env that cannot be derived from other files, and so have to outlast an update.
+
+const fs = require('node:fs');
+const { readFile } = require('../deployment/folder');
+const { Refusal } = require('../deployment/servers');
+
+/** @typedef {import('./generated-files').Layout} Layout */
+
+/** The path in a package, which follows ACCOUNT. */
+const PACKAGED_PROGRAM = /^\/usr\/bin\/(?:redis|valkey)-server$/;
+
+/**
+ * @param {string} file a shell script
+ * @param {string} name
+ * @returns {string | undefined} the last value of that variable, if it is one plain word
+ */
+function variableIn(file, name) {
+  if (!fs.existsSync(file)) return undefined;
+  const assignments = readFile(file).match(new RegExp(`^[ \\t]*(?:export +)?${name}=.*`, 'gm'));
+  return /^[^=]*=(["']?)([\w./+@-]+)\1(?:\s+#.*|\s*)$/.exec(assignments?.at(-1) ?? '')?.[2];
+}
+
+/** @param {string} file */
+function ownProgramIn(file) {
+  const program = variableIn(file, 'PROGRAM');
+  return program?.startsWith('/') && !PACKAGED_PROGRAM.test(program) ? program : undefined;
+}
+
+/**
+ * @param {import('../deployment/folder').Server[]} servers
+ * @returns {Pick<Layout, 'flavour' | 'version' | 'programs'>}
+ */
+function readServerSettings(servers) {
+  const files = servers.map(({ folder }) => `${folder}/server.env`);
+  // In a folder without server.env, server.sh has the settings.
+  const script = `${servers[0].folder}/server.sh`;
+  const source = [...files, script].find((file) => variableIn(file, 'ACCOUNT'));
+  const damaged = source ? undefined : files.find(fs.existsSync);
+  if (damaged) throw new Refusal(`${damaged} needs the line ACCOUNT=redis or ACCOUNT=valkey.`);
+
+  return {
+    flavour: variableIn(source ?? script, 'ACCOUNT') ?? 'redis',
+    version: variableIn(source ?? script, 'VERSION'),
+    programs: Object.fromEntries(servers.map(({ folder }, i) => [folder, ownProgramIn(files[i])]))
+  };
+}
+
+module.exports = { readServerSettings };
