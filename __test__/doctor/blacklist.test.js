@@ -45,6 +45,15 @@ inOwnNetwork({ name: "doctor and drachtio's blacklist", file: __filename, setUp:
     });
     after(() => deployment.stop());
 
+    it('is not looked for in a file above the size limit, which the report names', async (t) => {
+      const file = configFile({ host: '127.0.0.1', port: await freePort() }, ' '.repeat(2 ** 20));
+      await startAs(t, 'drachtio', { env: { DRACHTIO_CONFIG_FILE_PATH: file } });
+
+      const { findings, works } = await examine(deployment.env);
+      const { text } = findings.find(({ id }) => id === 'file-too-large');
+      assert.deepEqual([works, text.startsWith(`${file} is larger than 1 MiB`)], [true, true]);
+    });
+
     it('is read from its own address, with the settings that drachtio would use', async (t) => {
       const [open, locked] = await Promise.all([redisFor(t), redisFor(t, { password: 'own-secret' })]);
       const gone = { host: '127.0.0.1', port: await freePort() };
