@@ -11,6 +11,30 @@ local LOGIN_REPLIES = '+OK\r\n+OK\r\n'
 -- work when the Sentinels are stopped.
 local master
 
+-- If HAProxy 3.0 shuts down a session that is still connecting to its node, the client's connection stays open forever.
+-- So the sessions of a replaced master are shut down only when none of them is connecting. HAProxy 2.6 need not wait.
+-- Nothing reports a failed connection, but four attempts of two seconds, a second apart, end within this time.
+local MAX_CONNECT_MS = 12000
+local clock_ms = 0
+-- A queue of the sessions from the oldest one that is still connecting.
+local sessions, oldest, newest = {}, 1, 0
+-- For each replaced master whose sessions are still open: the number of its newest session.
+local replaced = {}
+
+local function shut_down_replaced()
+  while sessions[oldest] and (sessions[oldest].is_connected or sessions[oldest].deadline <= clock_ms) do
+    sessions[oldest] = nil
+    oldest = oldest + 1
+  end
+
+  for node, number in pairs(replaced) do
+    if number < oldest or core.get_info().Version:find('^2%.6%.') then
+      replaced[node] = nil
+      core.backends[node].servers.node:shut_sess()
+    end
+  end
+end
+
 local function has_majority(backend)
   local votes, sentinels = 0, 0
   for _, server in pairs(backend.servers) do
@@ -35,22 +59,29 @@ core.register_task(function()
   while true do
     local elected = elected_node()
     if elected and elected ~= master then
-      local replaced = master
+      local previous = master
       master = elected
-      if replaced then core.backends[replaced].servers.node:shut_sess() end
+      if previous then replaced[previous] = newest end
+      replaced[master] = nil
       core.Info('the master is ' .. master)
     end
+    shut_down_replaced()
     core.msleep(POLL_INTERVAL_MS)
+    clock_ms = clock_ms + POLL_INTERVAL_MS
   end
 end)
 
 core.register_action('send_login', { 'tcp-req' }, function(txn)
   while not master do core.msleep(POLL_INTERVAL_MS) end
+  newest = newest + 1
+  sessions[newest] = { deadline = clock_ms + MAX_CONNECT_MS }
+  txn:set_priv(sessions[newest])
   txn:set_var('txn.master', master)
   txn.req:prepend(LOGIN)
 end)
 
 core.register_action('remove_login_replies', { 'tcp-res' }, function(txn)
+  txn:get_priv().is_connected = true
   if txn.res:data(0, #LOGIN_REPLIES) == LOGIN_REPLIES then
     txn.res:remove(0, #LOGIN_REPLIES)
     return act.CONTINUE

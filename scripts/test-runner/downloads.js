@@ -27,6 +27,22 @@ async function monitoringPrograms() {
   return path.join(await unpacked('monitoring', 'bookworm', packages), 'usr/bin');
 }
 
+/** HAProxy 3.0 of Debian 13, and the libraries that it needs on another release. */
+const HAPROXY_PACKAGES =
+  `haproxy libc6 libcrypt1 libgcc-s1 libjemalloc2 liblua5.4-0 libopentracing-c-wrapper0t64
+  libopentracing1 libpcre2-8-0 libssl3t64 libstdc++6 libzstd1 zlib1g`.split(/\s+/);
+
+/** @returns {Promise<string[]>} the command that starts it on x64 */
+async function haproxy3() {
+  const root = await unpacked(
+    'haproxy-3',
+    'trixie',
+    HAPROXY_PACKAGES.map((name) => `${name}:amd64`)
+  );
+  const libraries = path.join(root, 'usr/lib/x86_64-linux-gnu');
+  return [`${libraries}/ld-linux-x86-64.so.2`, '--library-path', libraries, `${root}/usr/sbin/haproxy`];
+}
+
 /** @returns {Promise<string>} a folder for PYTHONPATH */
 const kubernetesValidate = () =>
   cached(`python-${KUBERNETES_VALIDATE.replace('==', '-')}`, (staging) =>
@@ -39,6 +55,7 @@ const kubernetesValidate = () =>
  */
 const DOWNLOADS = {
   faketime,
+  'haproxy-3': haproxy3,
   kubernetes: kubernetesValidate,
   monitoring: monitoringPrograms,
   'node-24': () => nodeProgram(String(latestOf('24'))),
@@ -64,4 +81,12 @@ async function download(names) {
     if (result.status === 'rejected') say(`a download has failed: ${result.reason.message}`);
 }
 
-module.exports = { OLD_NODES, download, downloadNamed, faketime, kubernetesValidate, monitoringPrograms };
+module.exports = {
+  haproxy3,
+  OLD_NODES,
+  download,
+  downloadNamed,
+  faketime,
+  kubernetesValidate,
+  monitoringPrograms
+};
