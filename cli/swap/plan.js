@@ -1,5 +1,8 @@
 'use strict';
 
+// `swap --undo` removes the tarball and the override that `swap` added. If that leaves vendor/ empty, it also removes
+// the COPY lines that `swap` added.
+
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
