@@ -18,7 +18,9 @@ const PACKAGED_PROGRAM = /^\/usr\/bin\/(?:redis|valkey)-server$/;
  */
 function variableIn(file, name) {
   if (!fs.existsSync(file)) return undefined;
-  const assignments = readFile(file).match(new RegExp(`^[ \\t]*(?:export +)?${name}=.*`, 'gm'));
+  // An indented line of server.sh is code, not a setting.
+  const indentation = file.endsWith('.env') ? '[ \\t]*' : '';
+  const assignments = readFile(file).match(new RegExp(`^${indentation}(?:export +)?${name}=.*`, 'gm'));
   return /^[^=]*=(["']?)([\w./+@-]+)\1(?:\s+#.*|\s*)$/.exec(assignments?.at(-1) ?? '')?.[2];
 }
 
