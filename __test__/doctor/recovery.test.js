@@ -13,7 +13,7 @@ const { longOnly } = require('../support/long-tests');
 const SEEDS = [
   [8, 'page'],
   [9, 'page'],
-  [23, 'promotion'],
+  [1, 'promotion'],
   ...longOnly([2, 'page'], [13, 'page'], [18, 'page'], [4, 'promotion'])
 ];
 const skip = process.platform !== 'linux' && 'needs the GNU versions of sed and find';

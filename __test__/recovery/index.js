@@ -13,8 +13,8 @@ the histories that the page names as its limits, and fails if there are more tha
   --first N       the first seed (default 1)
   --parallel N    the number of seeds that run at the same time (default 4)`;
 
-/** The share of seeds that lose writes because of a limit of the procedure. */
-const EXEMPT_SHARE = 0.05;
+/** The share of seeds that may lose writes because of a limit of the procedure. */
+const EXEMPT_SHARE = 0.01;
 
 async function main() {
   const { values } = readArguments(USAGE, { options: SEED_OPTIONS });
