@@ -39,7 +39,7 @@ pub struct Coverage {
     pub unreported: Share,
     pub distrusts_all: Share,
     pub late_return: Share,
-    pub distrusts_outdated: Share,
+    pub ignores_sentinel: Share,
     /// Of the failed writes.
     pub maybe_executed: Share,
     pub overtaken: Share,
@@ -54,7 +54,7 @@ impl Coverage {
             (self.unreported, 75),
             (self.distrusts_all, 500),
             (self.late_return, 300),
-            (self.distrusts_outdated, 100),
+            (self.ignores_sentinel, 100),
             (self.overtaken, 10_000),
         ];
         for (share, one_in) in ceilings {
@@ -83,7 +83,7 @@ impl Display for Coverage {
             (self.unreported, "seeds with Sentinels may follow one, as none reports their master"),
             (self.distrusts_all, "seeds with Sentinels may wait, because they trust none"),
             (self.late_return, "seeds with Sentinels may return a minute late"),
-            (self.distrusts_outdated, "seeds with Sentinels may wait longer, as one is outdated"),
+            (self.ignores_sentinel, "seeds with Sentinels may wait longer, as they ignore one"),
             (self.maybe_executed, "failed writes need no deadline, because they may have run"),
             (self.overtaken, "failed writes need none, because a later write was in flight"),
         ];

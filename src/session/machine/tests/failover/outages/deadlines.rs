@@ -47,24 +47,25 @@ pub struct Deadlines {
     counted_from: (Millis, Millis),
     pending: BTreeMap<u32, Pending>,
     seen: usize,
-    /// [`distrusts_outdated`] has applied.
-    pub has_distrusted_outdated: bool,
+    /// The exemption [`ignores_sentinel_of_last_node`] has applied.
+    pub has_ignored_sentinel: bool,
 }
 
 impl Deadlines {
-    /// Counts the time until `now` towards the present state. `master` is the real master.
+    /// Counts the time until `now` towards the present state. `has_turned_away` is true if the client's last node has
+    /// been replaced, or if the client trusts another deployment.
     pub fn pass_time(
         &mut self,
         world: &World,
-        master: usize,
+        has_turned_away: bool,
         now: Millis,
         coverage: &mut Coverage,
     ) {
         let (table, time) = (world.setup.deadlines, now - world.now);
-        let is_distrusting = distrusts_outdated(world, master);
-        self.has_distrusted_outdated |= is_distrusting;
+        let is_ignoring = has_turned_away && ignores_sentinel_of_last_node(world);
+        self.has_ignored_sentinel |= is_ignoring;
         for (until, kind) in self.possible_until.iter_mut().zip(KINDS) {
-            if is_possible(world, kind) || (kind == Outage::NoSentinel && is_distrusting) {
+            if is_possible(world, kind) || (kind == Outage::NoSentinel && is_ignoring) {
                 *until = now + NOTICE_MS;
             }
         }
@@ -188,16 +189,17 @@ fn knows_of_refusal(world: &World) -> bool {
     has_waited || world.peer.as_ref().is_some_and(|peer| peer.has_refused)
 }
 
-/// True if the client takes all Sentinels that it hears for those of another deployment, although one reports its last
-/// node. That node has been replaced, and has failed, so the trusted Sentinels no longer listed it (seed 916282).
-fn distrusts_outdated(world: &World, master: usize) -> bool {
+/// True if no trusted Sentinel reports a master, and the client ignores one that reports its last node, which is down.
+///
+/// That is right only after the client has turned away from that node. Either the node was replaced, so that the trusted
+/// Sentinels no longer listed it (seed 916282), or the client has trusted another deployment since (seed 3001310).
+fn ignores_sentinel_of_last_node(world: &World) -> bool {
     let last = world.last_node;
-    let heard = || (0..3).filter(|&id| world.hears(id));
-    let is_foreign = |id| world.id_in_view(id).is_some_and(|known| world.view.is_foreign(known));
-    last != master
-        && world.awaits_master()
-        && heard().any(|id| world.sentinels[id].master == last && !world.sentinels[id].is_foreign())
-        && heard().all(is_foreign)
+    let is_ignored = |id| world.id_in_view(id).is_some_and(|known| world.view.is_foreign(known));
+    world.awaits_master()
+        && !world.nodes[last].is_up()
+        && world.view.named().is_none()
+        && (0..3).any(|id| world.hears(id) && world.sentinels[id].master == last && is_ignored(id))
 }
 
 /// True if an attempt to find a master could now end with this kind of outage.

@@ -17,8 +17,8 @@
 //! - The client counts every lost write, unless outdated Sentinels bring a former master back, or the master changes
 //!   twice between two of the client's connections.
 //!
-//! The first property has exemptions for known limits of the client, which `Exemption` in [`progress`] lists. A run
-//! counts the seeds that use each exemption, and fails if there are too many.
+//! The first property has exemptions for known limits of the client, which `Exemption` in [`progress`] lists, and
+//! [`deadlines`] has one more. A run counts the seeds that use each exemption, and fails if there are too many.
 
 mod coverage;
 mod deadlines;
@@ -150,7 +150,7 @@ impl<'a> Schedule<'a> {
             self.coverage.unreported.add(1, has_used(Exemption::Unreported));
             self.coverage.distrusts_all.add(1, has_used(Exemption::DistrustsAll));
             self.coverage.late_return.add(1, has_used(Exemption::LateReturn));
-            self.coverage.distrusts_outdated.add(1, self.deadlines.has_distrusted_outdated);
+            self.coverage.ignores_sentinel.add(1, self.deadlines.has_ignored_sentinel);
         }
         if self.has_missed_master { Ok(()) } else { count }
     }
@@ -161,7 +161,8 @@ impl<'a> Schedule<'a> {
         let next_step = (self.world.now / step + 1) * step;
         let now =
             self.world.next_event().min(next_step).min(self.next_write.max(self.world.now + 1));
-        self.deadlines.pass_time(&self.world, self.master, now, self.coverage);
+        let has_turned_away = self.world.last_node != self.master || self.progress.trusts_stranger;
+        self.deadlines.pass_time(&self.world, has_turned_away, now, self.coverage);
         if !self.faults.is_empty() {
             self.progress.count_time(&self.world, now - self.world.now, self.coverage);
         }
@@ -215,7 +216,7 @@ impl<'a> Schedule<'a> {
 fn the_client_makes_progress_through_hours_of_faults() {
     let mut simulated = 0;
     let mut coverage = Coverage::default();
-    play_seeds(SEEDS, &[911_095, 916_282], |seed, runtime| {
+    play_seeds(SEEDS, &[911_095, 916_282, 3_001_310], |seed, runtime| {
         let mut schedule = Schedule::new(seed, runtime, &mut coverage);
         let result = schedule.play();
         simulated += schedule.world.now;

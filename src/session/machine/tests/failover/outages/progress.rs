@@ -50,7 +50,7 @@ pub struct Progress {
     /// The last connection has led to another deployment.
     has_left: bool,
     /// The client trusts a Sentinel of another deployment, and this exemption applied when it began to.
-    trusts_stranger: bool,
+    pub trusts_stranger: bool,
     exemption: Option<Exemption>,
     pub used_exemptions: BTreeSet<Exemption>,
     /// Since when each property has applied.
