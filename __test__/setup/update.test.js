@@ -270,8 +270,11 @@ describe('setup and a damaged source', () => {
     folder.edit(/^ca\.crt$/, () => other.crt);
     await assertRefused(folder, /ca\.crt lacks the CA of 127\.0\.0\.41\/redis\/tls\/redis\.crt/);
 
-    // A bundle may be larger than the limit for settings.
-    const bundle = `# Zürich\n${other.crt.repeat(2500)}${current}`;
+    // A bundle may be larger than the limit for settings, and may have text that OpenSSL skips.
+    const skipped = [other.crt.replace(/^/gm, '# '), other.crt.replaceAll('CERTIFICATE', '$& REQUEST')].join(
+      '\n'
+    );
+    const bundle = `# Zürich\n${skipped}${other.crt.repeat(2500)}${current}`;
     folder.edit(/^ca\.crt$/, () => bundle);
     assert.ok(bundle.length > 2 ** 20);
     assert.deepEqual([(await folder.setup('--update')).code, folder.read('proxy/ca.crt')], [0, bundle]);
@@ -297,6 +300,7 @@ describe('setup and a damaged source', () => {
     const folder = folderOf(COMMITS.at(-1));
     folder.edit(/server\.env/, (text) => text.replace('ACCOUNT=redis', 'export ACCOUNT="valkey" # ours'));
     folder.edit(/41.server\.env/, () => '');
+    folder.edit(/42.server\.env/, () => Buffer.alloc(300));
     assert.equal((await folder.setup('--update')).code, 0);
     assert.match(
       folder.read(`${HOSTS[0]}/server.env`),
@@ -332,6 +336,9 @@ describe('setup and an edit in a generated file', () => {
     edit(/server\.env/, (text) => text.replace('ACCOUNT=redis', 'ACCOUNT=valkey'));
     await setup('--update');
     assert.deepEqual(programs().slice(0, 2), ['/usr/bin/valkey-server', '/opt/redis/bin/redis-server']);
+
+    const { text } = await setup('--replace', HOSTS[1], '127.0.0.44');
+    assert.match(text, /127\.0\.0\.44 needs \/opt\/redis\/bin\/redis-server/);
   });
 
   for (const args of [['--update'], ...longOnly(['--renew'], ['--replace', HOSTS[1], '127.0.0.44'])]) {

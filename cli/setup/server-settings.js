@@ -5,6 +5,7 @@
 const fs = require('node:fs');
 const { readFile } = require('../deployment/folder');
 const { Refusal } = require('../deployment/servers');
+const { readSettingsFile } = require('../shared/settings-file');
 
 /** @typedef {import('./generated-files').Layout} Layout */
 
@@ -12,15 +13,24 @@ const { Refusal } = require('../deployment/servers');
 const PACKAGED_PROGRAM = /^\/usr\/bin\/(?:redis|valkey)-server$/;
 
 /**
+ * @param {string} file
+ * @returns {string} empty if the file is missing, or if a crash has left no setting in it in any encoding
+ */
+function readScript(file) {
+  if (!fs.existsSync(file)) return '';
+  const hasSettings = /[A-Z]{4}=/.test(readSettingsFile(file).toString('latin1').replaceAll('\0', ''));
+  return hasSettings ? readFile(file) : '';
+}
+
+/**
  * @param {string} file a shell script
  * @param {string} name
  * @returns {string | undefined} the last value of that variable, if it is one plain word
  */
 function variableIn(file, name) {
-  if (!fs.existsSync(file)) return undefined;
   // An indented line of server.sh is code, not a setting.
   const indentation = file.endsWith('.env') ? '[ \\t]*' : '';
-  const assignments = readFile(file).match(new RegExp(`^${indentation}(?:export +)?${name}=.*`, 'gm'));
+  const assignments = readScript(file).match(new RegExp(`^${indentation}(?:export +)?${name}=.*`, 'gm'));
   return /^[^=]*=(["']?)([\w./+@-]+)\1(?:\s+#.*|\s*)$/.exec(assignments?.at(-1) ?? '')?.[2];
 }
 

@@ -10,8 +10,8 @@ const { ifReadable } = require('../shared/processes');
 
 /** @typedef {import('../deployment/folder').DeploymentFolder} DeploymentFolder */
 
-const BEGIN = /-----BEGIN [A-Z\d ]*CERTIFICATE/g;
 /** OpenSSL finds a certificate only at the start of a line, or after a byte-order mark there. */
+const BEGIN = /^\uFEFF?-----BEGIN [A-Z\d ]*CERTIFICATE(?! REQUEST)/gm;
 const CERTIFICATE = /(?<=^\uFEFF?)-----BEGIN [A-Z\d ]*CERTIFICATE-----[^-]+-----END [A-Z\d ]+-----(?=\s*$)/gm;
 
 /**
@@ -67,7 +67,7 @@ function checkCa({ servers }, issuesCertificates) {
 function checkSources(folder, { issuesCertificates = false, changesAddress = false } = {}) {
   const { servers, old } = folder;
   const ofServers = servers.flatMap((server) =>
-    ['server.env', 'compose.yaml', 'revisions'].map((name) => `${server.folder}/${name}`)
+    ['compose.yaml', 'revisions'].map((name) => `${server.folder}/${name}`)
   );
   const withAddresses = old || changesAddress ? ['tls.env', 'plain.env'] : [];
   // `readFile` refuses a file that is too large, or is not text.

@@ -313,6 +313,9 @@ async function replace(hosts) {
   await withDeployment((deployment) => changeHost(deployment, oldHost, newHost));
   await refresh(differing);
 
+  const program = readServerSettings(new DeploymentFolder().servers).programs?.[newHost];
+  if (program) say(`${newHost} needs ${program}, because its server.env has that PROGRAM from ${oldHost}.`);
+
   return (
     `${newHost} replaces ${oldHost} in this folder. ` +
     'Next: ./servers.sh install, then redis-native move forget. ' +

@@ -14,7 +14,11 @@ const TAKES_VALUE = new Set(
   --print --redirect-warnings --report-dir --report-directory --report-filename --report-signal --require --run
   --secure-heap --secure-heap-min --snapshot-blob --title --tls-cipher-list --tls-keylog --trace-event-categories
   --trace-event-file-pattern --trace-require-module --unhandled-rejections --use-largepages --v8-pool-size
-  --watch-kill-signal --watch-path`.split(/\s+/)
+  --watch-kill-signal --watch-path --test-concurrency --test-coverage-branches --test-coverage-exclude
+  --test-coverage-functions --test-coverage-include --test-coverage-lines --test-global-setup --test-isolation
+  --test-name-pattern --test-reporter --test-reporter-destination --test-shard --test-skip-pattern --test-timeout`.split(
+    /\s+/
+  )
 );
 
 /**
