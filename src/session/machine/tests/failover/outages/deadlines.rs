@@ -220,10 +220,11 @@ fn is_possible(world: &World, kind: Outage) -> bool {
         return kind == outcome_at(last);
     }
 
-    let mut named = (0..3).filter(|&id| world.hears(id)).map(|id| world.sentinels[id].master);
+    let mut heard = (0..3).filter(|&id| world.hears(id)).map(|id| &world.sentinels[id]);
     match kind {
-        // The client may distrust a Sentinel that reports another node.
-        Outage::NoSentinel => named.all(|index| index != last),
-        _ => named.any(|index| kind == outcome_at(index) || kind == outcome_at(last)),
+        // The client may distrust a Sentinel that reports another node. A restart takes no time here, but the client
+        // sees a refused connection (seed 5006312).
+        Outage::NoSentinel => heard.all(|it| it.master != last || it.connected_at == world.now),
+        _ => heard.any(|it| kind == outcome_at(it.master) || kind == outcome_at(last)),
     }
 }

@@ -148,6 +148,7 @@ impl<'a> Schedule<'a> {
             let has_used = |exemption| self.progress.used_exemptions.contains(&exemption);
             self.coverage.had_no_master.add(1, has_used(Exemption::HadNoMaster));
             self.coverage.unreported.add(1, has_used(Exemption::Unreported));
+            self.coverage.used_before.add(1, has_used(Exemption::UsedBefore));
             self.coverage.distrusts_all.add(1, has_used(Exemption::DistrustsAll));
             self.coverage.late_return.add(1, has_used(Exemption::LateReturn));
             self.coverage.ignores_sentinel.add(1, self.deadlines.has_ignored_sentinel);
@@ -216,7 +217,7 @@ impl<'a> Schedule<'a> {
 fn the_client_makes_progress_through_hours_of_faults() {
     let mut simulated = 0;
     let mut coverage = Coverage::default();
-    play_seeds(SEEDS, &[911_095, 916_282, 3_001_310], |seed, runtime| {
+    play_seeds(SEEDS, &[911_095, 916_282, 3_001_310, 5_006_312, 5_006_320], |seed, runtime| {
         let mut schedule = Schedule::new(seed, runtime, &mut coverage);
         let result = schedule.play();
         simulated += schedule.world.now;

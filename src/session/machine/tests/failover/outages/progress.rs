@@ -5,7 +5,7 @@
 //! 2. The client follows. While all Sentinels answer and report the real master, and that accepts writes, no write
 //!    waits for more than a few seconds.
 //!
-//! The first has four exemptions, which are counted ([`Exemption`]).
+//! The first has five exemptions, which are counted ([`Exemption`]).
 
 use super::super::sentinels::{FOREIGN_PEERS, Sentinel};
 use super::super::{FOREIGN, World};
@@ -25,7 +25,7 @@ const RESTART_MS: Millis = 1_000;
 /// It forgets a discovered Sentinel that has been unreachable for this long.
 const FORGET_MS: Millis = 60_000;
 
-/// Why the client may fail to use its working master. In the first two cases, it leaves for the master of another
+/// Why the client may fail to use its working master. In the first three cases, it leaves for the master of another
 /// deployment, because it sees the same as in a deliberate move.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Exemption {
@@ -35,6 +35,9 @@ pub enum Exemption {
     /// None of its own Sentinels reported the client's master: they were gone (seed 55), or reported an unreachable
     /// node (seeds 289 and 62453124).
     Unreported,
+    /// The client has used that deployment before, and returns to it because its epoch is higher (seeds 5005699 and
+    /// 5006320).
+    UsedBefore,
     /// The client has no connection, and does not try its last master, because it takes every Sentinel that answers for
     /// one of another deployment (seed 424).
     DistrustsAll,
@@ -49,6 +52,8 @@ pub struct Progress {
     own: usize,
     /// The last connection has led to another deployment.
     has_left: bool,
+    /// Any connection has.
+    has_ever_left: bool,
     /// The client trusts a Sentinel of another deployment, and this exemption applied when it began to.
     pub trusts_stranger: bool,
     exemption: Option<Exemption>,
@@ -85,6 +90,7 @@ impl Progress {
 
         if let Some(peer) = &world.peer {
             let had_left = std::mem::replace(&mut self.has_left, peer.index == FOREIGN);
+            self.has_ever_left |= self.has_left;
             let has_accepted = self.accepting_since.is_some_and(|at| world.now > at + MAX_WAIT_MS);
             if !self.has_left {
                 self.own = peer.index;
@@ -112,10 +118,18 @@ impl Progress {
         let reports_own = |it: &Sentinel| {
             it.master == self.own && it.polls.is_some() && world.now >= it.connected_at + RESTART_MS
         };
+        let highest_epoch = |is_foreign| {
+            let heard = (0..3).filter(|&id| world.hears(id)).map(|id| &world.sentinels[id]);
+            heard.filter(|it| it.is_foreign() == is_foreign).map(|it| it.epoch).max()
+        };
+
         if self.accepting_since.is_none() {
             Some(Exemption::HadNoMaster)
+        } else if !world.sentinels.iter().any(reports_own) {
+            Some(Exemption::Unreported)
         } else {
-            (!world.sentinels.iter().any(reports_own)).then_some(Exemption::Unreported)
+            let returns = self.has_ever_left && highest_epoch(true) > highest_epoch(false);
+            returns.then_some(Exemption::UsedBefore)
         }
     }
 
