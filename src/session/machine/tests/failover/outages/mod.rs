@@ -217,15 +217,19 @@ impl<'a> Schedule<'a> {
 fn the_client_makes_progress_through_hours_of_faults() {
     let mut simulated = 0;
     let mut coverage = Coverage::default();
-    play_seeds(SEEDS, &[911_095, 916_282, 3_001_310, 5_006_312, 5_006_320], |seed, runtime| {
-        let mut schedule = Schedule::new(seed, runtime, &mut coverage);
-        let result = schedule.play();
-        simulated += schedule.world.now;
-        result.map_err(|why| {
-            let Schedule { world, faults, .. } = &schedule;
-            format!("{why} (at {} ms, during {faults:?})", world.now)
-        })
-    });
+    play_seeds(
+        SEEDS,
+        &[911_095, 916_282, 3_001_310, 5_006_312, 5_006_320, 5_009_116],
+        |seed, runtime| {
+            let mut schedule = Schedule::new(seed, runtime, &mut coverage);
+            let result = schedule.play();
+            simulated += schedule.world.now;
+            result.map_err(|why| {
+                let Schedule { world, faults, .. } = &schedule;
+                format!("{why} (at {} ms, during {faults:?})", world.now)
+            })
+        },
+    );
     print!("The seeds {:?} cover {} hours.\n{coverage}", seeds(SEEDS), simulated / HOUR);
     coverage.check_exemptions();
 }

@@ -24,6 +24,8 @@ const NEW_SENTINEL_WAIT_MS: Millis = 10_000;
 const RESTART_MS: Millis = 1_000;
 /// It forgets a discovered Sentinel that has been unreachable for this long.
 const FORGET_MS: Millis = 60_000;
+/// An attempt to connect to a hung node fails after this time.
+const DIAL_MS: Millis = 10_100;
 
 /// Why the client may fail to use its working master. In the first three cases, it leaves for the master of another
 /// deployment, because it sees the same as in a deliberate move.
@@ -33,7 +35,7 @@ pub enum Exemption {
     /// since (seed 4473).
     HadNoMaster,
     /// None of its own Sentinels reported the client's master: they were gone (seed 55), or reported an unreachable
-    /// node (seeds 289 and 62453124).
+    /// node (seeds 289 and 62453124). The client's attempt to reach that node can outlast their report (seed 5009116).
     Unreported,
     /// The client has used that deployment before, and returns to it because its epoch is higher (seeds 5005699 and
     /// 5006320).
@@ -57,6 +59,8 @@ pub struct Progress {
     /// The client trusts a Sentinel of another deployment, and this exemption applied when it began to.
     pub trusts_stranger: bool,
     exemption: Option<Exemption>,
+    /// When none of its own Sentinels last reported the client's master.
+    unreported_at: Option<Millis>,
     pub used_exemptions: BTreeSet<Exemption>,
     /// Since when each property has applied.
     accepting_since: Option<Millis>,
@@ -82,6 +86,13 @@ impl Progress {
         master: Option<usize>,
         oldest: Option<u32>,
     ) -> Result<(), String> {
+        let reports_own = |it: &Sentinel| {
+            it.master == self.own && it.polls.is_some() && world.now >= it.connected_at + RESTART_MS
+        };
+        if !world.sentinels.iter().any(reports_own) {
+            self.unreported_at = Some(world.now);
+        }
+
         if let Some(is_foreign) = world.view.named().map(|it| *it == node(FOREIGN))
             && std::mem::replace(&mut self.trusts_stranger, is_foreign) != is_foreign
         {
@@ -115,9 +126,6 @@ impl Progress {
     }
 
     fn find_exemption(&self, world: &World) -> Option<Exemption> {
-        let reports_own = |it: &Sentinel| {
-            it.master == self.own && it.polls.is_some() && world.now >= it.connected_at + RESTART_MS
-        };
         let highest_epoch = |is_foreign| {
             let heard = (0..3).filter(|&id| world.hears(id)).map(|id| &world.sentinels[id]);
             heard.filter(|it| it.is_foreign() == is_foreign).map(|it| it.epoch).max()
@@ -125,7 +133,7 @@ impl Progress {
 
         if self.accepting_since.is_none() {
             Some(Exemption::HadNoMaster)
-        } else if !world.sentinels.iter().any(reports_own) {
+        } else if self.unreported_at.is_some_and(|at| world.now <= at + DIAL_MS) {
             Some(Exemption::Unreported)
         } else {
             let returns = self.has_ever_left && highest_epoch(true) > highest_epoch(false);
