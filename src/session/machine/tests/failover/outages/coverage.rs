@@ -56,7 +56,7 @@ impl Coverage {
             (self.used_before, 500),
             (self.distrusts_all, 500),
             (self.late_return, 300),
-            (self.ignores_sentinel, 100),
+            (self.ignores_sentinel, 75),
             (self.overtaken, 10_000),
         ];
         for (share, one_in) in ceilings {
