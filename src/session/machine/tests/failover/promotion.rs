@@ -326,7 +326,7 @@ impl<'a> Schedule<'a> {
 
 #[test]
 fn failovers_keep_the_order_of_writes_and_count_every_lost_one() {
-    play_seeds(SEEDS, &[1387, 1824, 2875, 910_655, 924_651], |seed, runtime| {
+    play_seeds(SEEDS, &[1387, 1824, 2875, 910_655, 924_651, 5_065_233], |seed, runtime| {
         let mut schedule = Schedule::new(seed, runtime);
         schedule.play().map_err(|why| {
             let Schedule { outcome, second, disturbance, world, .. } = &schedule;

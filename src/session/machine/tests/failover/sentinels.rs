@@ -40,6 +40,8 @@ pub struct Sentinel {
     reached_master_at: Millis,
     /// When its last reply arrives.
     answered: Millis,
+    /// When the client learns that the connection is up. As in `Peer::report`, no event comes before that.
+    up_at: Millis,
 }
 
 impl Sentinel {
@@ -77,10 +79,11 @@ impl World<'_> {
         if !sentinel.answers() || sentinel.polls.is_none() {
             return;
         }
+        let up_at = sentinel.up_at;
         let is_repeated = self.rng.below(4) == 0;
         for max in [max].into_iter().chain(is_repeated.then_some(max + 300)) {
             let at = self.now + self.setup.latency + 1 + self.rng.below(max);
-            self.schedule_at(at, reports(id, event.clone()));
+            self.schedule_at(at.max(up_at), reports(id, event.clone()));
         }
     }
 
@@ -115,6 +118,9 @@ impl World<'_> {
     fn reply(&mut self, id: usize, delay: Millis, report: PeerReport) {
         let at = self.sentinels[id].answered.max(self.now + 1 + delay);
         self.sentinels[id].answered = at;
+        if matches!(report, PeerReport::Up(_)) {
+            self.sentinels[id].up_at = at;
+        }
         self.schedule_at(at, reports(id, report));
     }
 
