@@ -40,6 +40,7 @@ pub struct Coverage {
     pub used_before: Share,
     pub distrusts_all: Share,
     pub late_return: Share,
+    pub awaits_epoch: Share,
     pub ignores_sentinel: Share,
     /// Of the failed writes.
     pub maybe_executed: Share,
@@ -56,6 +57,7 @@ impl Coverage {
             (self.used_before, 500),
             (self.distrusts_all, 500),
             (self.late_return, 300),
+            (self.awaits_epoch, 1_000),
             (self.ignores_sentinel, 75),
             (self.overtaken, 10_000),
         ];
@@ -86,6 +88,7 @@ impl Display for Coverage {
             (self.used_before, "seeds with Sentinels may return to one with a higher epoch"),
             (self.distrusts_all, "seeds with Sentinels may wait, because they trust none"),
             (self.late_return, "seeds with Sentinels may return a minute late"),
+            (self.awaits_epoch, "seeds with Sentinels may wait for a hung former master"),
             (self.ignores_sentinel, "seeds with Sentinels may wait longer, as they ignore one"),
             (self.maybe_executed, "failed writes need no deadline, because they may have run"),
             (self.overtaken, "failed writes need none, because a later write was in flight"),

@@ -17,8 +17,8 @@
 //! - The client counts every lost write, unless outdated Sentinels bring a former master back, or the master changes
 //!   twice between two of the client's connections.
 //!
-//! The first property has exemptions for known limits of the client, which `Exemption` in [`progress`] lists, and
-//! [`deadlines`] has one more. A run counts the seeds that use each exemption, and fails if there are too many.
+//! The first two properties have exemptions for known limits of the client, which `Exemption` in [`progress`] lists,
+//! and [`deadlines`] has one more. A run counts the seeds that use each, and fails if there are too many.
 
 mod coverage;
 mod deadlines;
@@ -150,6 +150,7 @@ impl<'a> Schedule<'a> {
             self.coverage.unreported.add(1, has_used(Exemption::Unreported));
             self.coverage.used_before.add(1, has_used(Exemption::UsedBefore));
             self.coverage.distrusts_all.add(1, has_used(Exemption::DistrustsAll));
+            self.coverage.awaits_epoch.add(1, has_used(Exemption::AwaitsHigherEpoch));
             self.coverage.late_return.add(1, has_used(Exemption::LateReturn));
             self.coverage.ignores_sentinel.add(1, self.deadlines.has_ignored_sentinel);
         }
@@ -219,7 +220,7 @@ fn the_client_makes_progress_through_hours_of_faults() {
     let mut coverage = Coverage::default();
     play_seeds(
         SEEDS,
-        &[911_095, 916_282, 3_001_310, 5_006_312, 5_006_320, 5_009_116],
+        &[911_095, 916_282, 3_001_310, 5_006_312, 5_006_320, 5_009_116, 5_014_597],
         |seed, runtime| {
             let mut schedule = Schedule::new(seed, runtime, &mut coverage);
             let result = schedule.play();

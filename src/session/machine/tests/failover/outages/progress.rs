@@ -5,7 +5,7 @@
 //! 2. The client follows. While all Sentinels answer and report the real master, and that accepts writes, no write
 //!    waits for more than a few seconds.
 //!
-//! The first has five exemptions, which are counted ([`Exemption`]).
+//! Both have exemptions, which are counted ([`Exemption`]).
 
 use super::super::sentinels::{FOREIGN_PEERS, Sentinel};
 use super::super::{FOREIGN, World};
@@ -46,6 +46,9 @@ pub enum Exemption {
     /// The client returns from another deployment only after a minute, because the unreachable Sentinels that it has
     /// discovered there count against the majority of its own (seed 62452000).
     LateReturn,
+    /// The Sentinels have restarted with a lower epoch, and the client first finishes its attempt to reach the hung
+    /// master of the higher one (seed 5014597).
+    AwaitsHigherEpoch,
 }
 
 #[derive(Debug, Default)]
@@ -61,6 +64,8 @@ pub struct Progress {
     exemption: Option<Exemption>,
     /// When none of its own Sentinels last reported the client's master.
     unreported_at: Option<Millis>,
+    /// The highest epoch that its own Sentinels have had.
+    highest_epoch: u64,
     pub used_exemptions: BTreeSet<Exemption>,
     /// Since when each property has applied.
     accepting_since: Option<Millis>,
@@ -86,6 +91,7 @@ impl Progress {
         master: Option<usize>,
         oldest: Option<u32>,
     ) -> Result<(), String> {
+        self.highest_epoch = self.highest_epoch.max(own_epoch(world));
         let reports_own = |it: &Sentinel| {
             it.master == self.own && it.polls.is_some() && world.now >= it.connected_at + RESTART_MS
         };
@@ -174,8 +180,13 @@ impl Progress {
         if self.accepting_since.is_some_and(is_late) {
             return Err(format!("{id} waits although node {} accepts writes", self.own));
         }
-        if self.agreed_since.is_some_and(is_late) {
-            return Err(format!("{id} waits although the Sentinels' master accepts writes"));
+        if let Some(since) = self.agreed_since.filter(|&since| is_late(since)) {
+            let has_applied = self.used_exemptions.contains(&Exemption::AwaitsHigherEpoch);
+            let may_wait = (world.peer.is_none() || has_applied) && !is_late(since + DIAL_MS);
+            if !may_wait || own_epoch(world) == self.highest_epoch {
+                return Err(format!("{id} waits although the Sentinels' master accepts writes"));
+            }
+            self.used_exemptions.insert(Exemption::AwaitsHigherEpoch);
         }
         if self.distrusting_since.is_some_and(|since| is_late(since + NEW_SENTINEL_WAIT_MS)) {
             self.used_exemptions.insert(Exemption::DistrustsAll);
@@ -197,6 +208,10 @@ impl Progress {
         self.used_exemptions.insert(Exemption::LateReturn);
         Ok(())
     }
+}
+
+fn own_epoch(world: &World) -> u64 {
+    world.sentinels.iter().filter(|it| !it.is_foreign()).map(|it| it.epoch).max().unwrap_or(0)
 }
 
 fn accepts_writes(world: &World, index: usize) -> bool {
