@@ -52,20 +52,18 @@ function describeWrite(lifetimes, callInfo, serviceUrl) {
 }
 
 /**
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
- * @param {import('./types').State} state
+ * @param {import('./types').Context} context
  * @param {any} callInfo
  * @param {string} [serviceUrl]
  * @returns {Promise<boolean>}
  */
-async function updateCallStatus(client, logger, { lifetimes }, callInfo, serviceUrl) {
+async function updateCallStatus({ client, logger, state }, callInfo, serviceUrl) {
   // This is outside `try`, so a missing callInfo rejects, as in realtimedb-helpers. Other errors resolve to
   // false.
   const { callSid } = callInfo;
   try {
     assertIsCallInfo(callInfo);
-    const write = describeWrite(lifetimes, callInfo, serviceUrl);
+    const write = describeWrite(state.lifetimes, callInfo, serviceUrl);
 
     /** @type {any[] | null} */
     let results;
@@ -87,7 +85,7 @@ async function updateCallStatus(client, logger, { lifetimes }, callInfo, service
 }
 
 const retrieveCall = catchAndLog(
-  async (client, logger, /** @type {string} */ accountSid, /** @type {string} */ callSid) => {
+  async ({ client, logger }, /** @type {string} */ accountSid, /** @type {string} */ callSid) => {
     const call = await client.hgetall(makeCallKey(accountSid, callSid));
     const found = !isEmpty(call);
     logger.debug(`retrieveCall: ${callSid} ${found ? 'found' : 'not found'}`);
@@ -97,7 +95,7 @@ const retrieveCall = catchAndLog(
 );
 
 const deleteCall = catchAndLog(
-  async (client, logger, /** @type {string} */ accountSid, /** @type {string} */ callSid) => {
+  async ({ client, logger }, /** @type {string} */ accountSid, /** @type {string} */ callSid) => {
     const key = makeCallKey(accountSid, callSid);
     const results = await client.multi().del(key).zrem(CALL_SET, key).exec();
     const error = firstError(results);
@@ -112,7 +110,7 @@ const deleteCall = catchAndLog(
 
 // An existing counter is a string, as Redis stores it; a missing one is the number 0. Callers convert both.
 const getCallCount = catchAndLog(
-  async (client, _logger, /** @type {string} */ accountSid) => {
+  async ({ client }, /** @type {string} */ accountSid) => {
     const [inbound, outbound] = await Promise.all([
       client.get(`incalls:account:${accountSid}`),
       client.get(`outcalls:account:${accountSid}`)

@@ -70,23 +70,17 @@ function decrementIfExists(client, state, key, isEvalRefused) {
     const found = await client.exists(key);
     return Number(found) === 0 ? found : client.decr(key);
   };
-  if (isEvalRefused) return plain();
   return scriptOrPlain(client, state.scripts, {
     script: UNRECORDED.decrementIfExists,
     keys: [key],
     args: [],
-    plain
+    plain,
+    isEvalRefused
   });
 }
 
 const incrKey = returnIfExecuted(
-  (
-    client,
-    logger,
-    /** @type {State} */ state,
-    /** @type {Key} */ key,
-    /** @type {Seconds} */ expires = 0
-  ) => {
+  ({ client, logger, state }, /** @type {Key} */ key, /** @type {Seconds} */ expires = 0) => {
     if (!expires)
       return count(client, state, {
         scripts: RECORDED.increment,
@@ -100,23 +94,23 @@ const incrKey = returnIfExecuted(
     return count(client, state, { scripts, key, args: [String(expires)], plain });
   },
   toCounter,
-  (_state, key) => `incrKey: error incrementing ${key}`
+  (key) => `incrKey: error incrementing ${key}`
 );
 
 const decrKey = returnIfExecuted(
-  (client, _logger, /** @type {State} */ state, /** @type {Key} */ key) =>
+  ({ client, state }, /** @type {Key} */ key) =>
     count(client, state, { scripts: RECORDED.decrement, key, args: [], plain: () => client.decr(key) }),
   toCounter,
-  (_state, key) => `decrKey: error decrementing ${key}`
+  (key) => `decrKey: error decrementing ${key}`
 );
 
 const decrKeyIfExists = returnIfExecuted(
-  (client, _logger, /** @type {State} */ state, /** @type {Key} */ key) => {
+  ({ client, state }, /** @type {Key} */ key) => {
     const plain = (isEvalRefused = false) => decrementIfExists(client, state, key, isEvalRefused);
     return count(client, state, { scripts: RECORDED.decrementIfExists, key, args: [], plain });
   },
   toCounter,
-  (_state, key) => `decrKeyIfExists: error decrementing ${key}`
+  (key) => `decrKeyIfExists: error decrementing ${key}`
 );
 
 module.exports = { decrKey, decrKeyIfExists, incrKey };

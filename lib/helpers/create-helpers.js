@@ -17,7 +17,7 @@ const { Overwrites } = require('./scripts/overwrites');
 const { Records } = require('./scripts/run-once');
 const { ScriptPolicy } = require('./scripts/script-policy');
 
-/** Each helper is a function `(client, logger, ...args)`. */
+/** @type {Record<string, (context: import('./types').Context, ...args: any[]) => unknown>} */
 const HELPERS = {
   ...require('./calls'),
   ...require('./counters'),
@@ -34,20 +34,6 @@ const HELPERS = {
   ...require('./sorted-sets')
 };
 
-/** These helpers get the state of their helpers object as their third argument. */
-const STATEFUL_HELPERS = new Set([
-  'addKey',
-  'createHash',
-  'decrKey',
-  'decrKeyIfExists',
-  'deleteKey',
-  'incrKey',
-  'purgeCalls',
-  'retrieveByPatternSortedSet',
-  'retrieveFromSortedSet',
-  'updateCallStatus'
-]);
-
 /** What distinguishes the client of the helpers from `new Redis()`. */
 const CLIENT_DEFAULTS = { [WAITS_FOR_ANSWER]: true };
 
@@ -61,7 +47,7 @@ const REJECTING_HELPERS = [
 ];
 
 /**
- * Binds each helper to its client and logger, because apps destructure the helpers.
+ * Binds each helper to its context, because apps destructure the helpers.
  * @param {import('./types').Client} client
  * @param {import('./types').Logger} logger
  * @param {import('./types').CallLifetimes} lifetimes
@@ -78,13 +64,10 @@ function bindHelpers(client, logger, lifetimes) {
     pops: new PendingPops()
   };
 
-  /** @type {Record<string, (...args: any[]) => any>} */
-  const bound = {};
-  for (const [name, helper] of Object.entries(HELPERS)) {
-    const leading = STATEFUL_HELPERS.has(name) ? [client, logger, state] : [client, logger];
-    bound[name] = /** @type {Function} */ (helper).bind(null, ...leading);
-  }
-  return bound;
+  const context = { client, logger, state };
+  return Object.fromEntries(
+    Object.entries(HELPERS).map(([name, helper]) => [name, helper.bind(null, context)])
+  );
 }
 
 /**

@@ -28,14 +28,13 @@ async function logAndRethrow(logger, message, work) {
 }
 
 /**
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
+ * @param {import('./types').Context} context
  * @param {string} ipAddress
  * @param {string} voipCarrierSid
  * @param {number} ttlSeconds
  * @returns {Promise<boolean>}
  */
-async function createEphemeralGateway(client, logger, ipAddress, voipCarrierSid, ttlSeconds) {
+async function createEphemeralGateway({ client, logger }, ipAddress, voipCarrierSid, ttlSeconds) {
   const key = keyOf(ipAddress);
   const message = `createEphemeralGateway: error writing ${key}`;
   return logAndRethrow(logger, message, async () => {
@@ -52,13 +51,12 @@ async function createEphemeralGateway(client, logger, ipAddress, voipCarrierSid,
 
 /**
  * Redis removes the hash together with its last field.
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
+ * @param {import('./types').Context} context
  * @param {string} ipAddress
  * @param {string} voipCarrierSid
  * @returns {Promise<boolean>}
  */
-async function deleteEphemeralGateway(client, logger, ipAddress, voipCarrierSid) {
+async function deleteEphemeralGateway({ client, logger }, ipAddress, voipCarrierSid) {
   const key = keyOf(ipAddress);
   return logAndRethrow(logger, `deleteEphemeralGateway: error deleting from ${key}`, async () => {
     return Number(await client.hdel(key, voipCarrierSid)) > 0;
@@ -66,12 +64,11 @@ async function deleteEphemeralGateway(client, logger, ipAddress, voipCarrierSid)
 }
 
 /**
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
+ * @param {import('./types').Context} context
  * @param {string} ipAddress
  * @returns {Promise<string[]>} sids of the carriers whose entry has not expired
  */
-async function queryEphemeralGateways(client, logger, ipAddress) {
+async function queryEphemeralGateways({ client, logger }, ipAddress) {
   const key = keyOf(ipAddress);
   return logAndRethrow(logger, `queryEphemeralGateways: error reading ${key}`, async () => {
     const now = nowInSeconds();

@@ -16,47 +16,43 @@ const asArgument = (value) => (Buffer.isBuffer(value) ? value : String(value ?? 
  * Resolves to true only for the caller that created the hash. Rejects on errors, and throws without `obj`;
  * callers of this helper handle both.
  *
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
- * @param {import('./types').State} state
+ * @param {import('./types').Context} context
  * @param {string} key
  * @param {Record<string, any> | string} obj a string becomes one field per character, as some tests of the
  *   apps expect
  * @param {number | string} [expiry] seconds
  * @returns {Promise<boolean>}
  */
-function createHash(client, logger, state, key, obj, expiry = 0) {
+function createHash(context, key, obj, expiry = 0) {
   const fields = [];
   for (const field of Object.keys(obj)) {
     const value = /** @type {any} */ (obj)[field];
     if (value !== null) fields.push(field, asArgument(value));
   }
-  return createIfMissing(client, logger, state, key, expiry || '', fields);
+  return createIfMissing(context, key, expiry || '', fields);
 }
 
 /**
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
- * @param {import('./types').State} state
+ * @param {import('./types').Context} context
  * @param {string} key
  * @param {number | string} expiry
  * @param {any[]} fields
  */
-async function createIfMissing(client, logger, { records, scripts }, key, expiry, fields) {
+async function createIfMissing({ client, logger, state }, key, expiry, fields) {
   if (!fields.length) return false;
   try {
     const args = [expiry, ...fields];
-    const inTransaction = () => createInTransaction(client, key, expiry, fields);
     const plain = (isEvalRefused = false) =>
-      isEvalRefused
-        ? inTransaction()
-        : scriptOrPlain(client, scripts, {
-            script: UNRECORDED.createHash,
-            keys: [key],
-            args,
-            plain: inTransaction
-          });
-    const created = isOne(await records.runOnce(client, { script: RECORDED.createHash, key, args, plain }));
+      scriptOrPlain(client, state.scripts, {
+        script: UNRECORDED.createHash,
+        keys: [key],
+        args,
+        plain: () => createInTransaction(client, key, expiry, fields),
+        isEvalRefused
+      });
+    const created = isOne(
+      await state.records.runOnce(client, { script: RECORDED.createHash, key, args, plain })
+    );
     if (!created) logger.info(`createHash: ${key} already exists`);
     return created;
   } catch (err) {
@@ -95,7 +91,7 @@ async function createInTransaction(client, key, expiry, fields) {
 }
 
 const retrieveHash = catchAndLog(
-  async (client, logger, /** @type {string} */ key) => {
+  async ({ client, logger }, /** @type {string} */ key) => {
     const hash = await client.hgetall(key);
     const found = !isEmpty(hash);
     logger.debug(`retrieveHash: ${key} ${found ? 'found' : 'not found'}`);

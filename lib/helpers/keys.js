@@ -3,39 +3,32 @@
 const { catchAndLog } = require('./shared/catch-and-log');
 const { isOne } = require('./shared/results');
 
-/** @typedef {import('./types').State} State */
 /** @typedef {string} Key */
 /** @typedef {number | string} Seconds a duration, which is a string if it comes from the environment */
 
 const retrieveKey = catchAndLog(
-  (client, _logger, /** @type {Key} */ key) => client.get(key),
+  ({ client }, /** @type {Key} */ key) => client.get(key),
   (key) => `retrieveKey: error reading ${key}`
 );
 
 const addKey = catchAndLog(
-  (
-    client,
-    _logger,
-    /** @type {State} */ state,
-    /** @type {Key} */ key,
-    /** @type {any} */ value,
-    /** @type {Seconds} */ expires = 0
-  ) => state.overwrites.track(key, expires ? client.set(key, value, 'EX', expires) : client.set(key, value)),
-  (_state, key) => `addKey: error writing ${key}`
+  ({ client, state }, /** @type {Key} */ key, /** @type {any} */ value, /** @type {Seconds} */ expires = 0) =>
+    state.overwrites.track(key, expires ? client.set(key, value, 'EX', expires) : client.set(key, value)),
+  (key) => `addKey: error writing ${key}`
 );
 
 // One command sets both the value and the expiry. With two commands, a crash between them would leave
 // `regbot-token` without an expiry, and no SBC would register its trunks again.
 const addKeyNx = catchAndLog(
-  (client, _logger, /** @type {Key} */ key, /** @type {any} */ value, /** @type {Seconds} */ expires = 0) =>
+  ({ client }, /** @type {Key} */ key, /** @type {any} */ value, /** @type {Seconds} */ expires = 0) =>
     expires ? client.set(key, value, 'EX', expires, 'NX') : client.set(key, value, 'NX'),
   (key) => `addKeyNx: error writing ${key}`
 );
 
 const deleteKey = catchAndLog(
-  async (client, _logger, /** @type {State} */ state, /** @type {Key} */ key) =>
+  async ({ client, state }, /** @type {Key} */ key) =>
     isOne(await state.overwrites.track(key, client.del(key))),
-  (_state, key) => `deleteKey: error deleting ${key}`,
+  (key) => `deleteKey: error deleting ${key}`,
   false
 );
 

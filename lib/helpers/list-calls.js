@@ -17,12 +17,11 @@ async function removeEntries(client, keys) {
 
 /**
  * Lists the calls of an account. After an error, it returns the calls that were read before the error.
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
+ * @param {import('./types').Context} context
  * @param {string | import('./multi-step/read-calls').CallQuery} query the sid of an account, or a filter
  * @returns {Promise<Record<string, string>[]>}
  */
-async function listCalls(client, logger, query) {
+async function listCalls({ client, logger }, query) {
   const { accountSid, direction, from, to, callStatus } =
     typeof query === 'string' ? { accountSid: query } : query;
   const { calls, expired, error } = await readCalls(client, { accountSid, direction, from, to, callStatus });

@@ -9,7 +9,7 @@ const { makePatternForConferenceScan } = require('../utils');
 // Returns whole keys, including those of waiting lists (`conf:<account>:<name>:waitlist`). Callers extract
 // the names.
 const listConferences = catchAndLog(
-  async (client, logger, /** @type {AccountSid} */ accountSid, /** @type {Glob} */ glob) => {
+  async ({ client, logger }, /** @type {AccountSid} */ accountSid, /** @type {Glob} */ glob) => {
     const keys = await scanKeys(client, makePatternForConferenceScan(accountSid, glob));
     logger.debug(`listConferences: ${keys.length} conferences of account ${accountSid}`);
     return keys;

@@ -8,9 +8,9 @@ const { catchAndLog } = require('./shared/catch-and-log');
 /** @import { AccountSid, Glob } from './multi-step/scan-keys' */
 
 const listQueues = catchAndLog(
-  async (client, logger, /** @type {AccountSid} */ accountSid, /** @type {Glob} */ glob) => {
-    const keys = await scanQueues(client, logger, 'listQueues', accountSid, glob);
-    return keys && withLengths(client, 'llen', keys);
+  async (context, /** @type {AccountSid} */ accountSid, /** @type {Glob} */ glob) => {
+    const keys = await scanQueues(context, 'listQueues', accountSid, glob);
+    return keys && withLengths(context.client, 'llen', keys);
   },
   (accountSid) => `listQueues: error reading the lengths of the queues of account ${accountSid}`
 );

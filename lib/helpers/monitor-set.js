@@ -21,14 +21,13 @@ function haveSameMembers(a, b) {
 /**
  * Calls back with the members of the set, at once and after each change. An error does not stop the
  * monitoring.
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
+ * @param {import('./types').Context} context
  * @param {string} setName
  * @param {number} interval in seconds
  * @param {(members: string[]) => void} callback
  * @returns {Promise<(() => void) & { [Symbol.dispose](): void }>} a function that stops the monitoring
  */
-async function monitorSet(client, logger, setName, interval, callback) {
+async function monitorSet({ client, logger }, setName, interval, callback) {
   assertThat(Number.isInteger(interval), `monitorSet: interval is not an integer: ${interval}`);
   assertThat(typeof callback === 'function', 'monitorSet: callback is not a function');
 

@@ -30,20 +30,18 @@ const releaseLock = (client, scripts, token) =>
   });
 
 /**
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
- * @param {import('./types').State} state
+ * @param {import('./types').Context} context
  * @returns {Promise<number | undefined>} undefined if another process is purging
  */
-async function purgeCalls(client, logger, { scripts }) {
+async function purgeCalls({ client, logger, state }) {
   const token = randomUUID();
   let count = 0;
   try {
     if (!(await client.set(PURGE_CALLS_LOCK_KEY, token, 'EX', LOCK_TTL_SECONDS, 'NX'))) return undefined;
-    const { purged, error } = await purgeDeadCalls(client, scripts);
+    const { purged, error } = await purgeDeadCalls(client, state.scripts);
     count = purged;
     if (error) logger.error(error, 'purgeCalls: error scanning the set of calls');
-    await releaseLock(client, scripts, token);
+    await releaseLock(client, state.scripts, token);
   } catch (err) {
     logger.error(err, 'purgeCalls: error acquiring or releasing the lock');
   }

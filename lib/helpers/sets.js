@@ -12,7 +12,7 @@ const asArray = (members) => {
 };
 
 const createSet = catchAndLog(
-  async (client, logger, /** @type {SetName} */ name, /** @type {Iterable<any>} */ members) => {
+  async ({ client, logger }, /** @type {SetName} */ name, /** @type {Iterable<any>} */ members) => {
     const results = await client
       .multi()
       .del(name)
@@ -26,19 +26,19 @@ const createSet = catchAndLog(
 );
 
 const addToSet = catchAndLog(
-  (client, _logger, /** @type {SetName} */ name, /** @type {any} */ members) =>
+  ({ client }, /** @type {SetName} */ name, /** @type {any} */ members) =>
     client.sadd(name, asArray(members)),
   (name) => `addToSet: error adding to set ${name}`
 );
 
 const removeFromSet = catchAndLog(
-  (client, _logger, /** @type {SetName} */ name, /** @type {any} */ members) =>
+  ({ client }, /** @type {SetName} */ name, /** @type {any} */ members) =>
     client.srem(name, asArray(members)),
   (name) => `removeFromSet: error removing from set ${name}`
 );
 
 const retrieveSet = catchAndLog(
-  async (client, logger, /** @type {SetName} */ name) => {
+  async ({ client, logger }, /** @type {SetName} */ name) => {
     const members = await client.smembers(name);
     logger.debug(`retrieveSet: ${name} has ${members.length} members`);
     return members;
@@ -47,7 +47,7 @@ const retrieveSet = catchAndLog(
 );
 
 const isMemberOfSet = catchAndLog(
-  (client, _logger, /** @type {SetName} */ name, /** @type {any} */ member) => client.sismember(name, member),
+  ({ client }, /** @type {SetName} */ name, /** @type {any} */ member) => client.sismember(name, member),
   (name) => `isMemberOfSet: error searching set ${name}`
 );
 

@@ -64,8 +64,7 @@ async function rankMatching(client, sortedSet, pattern) {
 
 const addToSortedSet = catchAndLog(
   (
-    client,
-    _logger,
+    { client },
     /** @type {SetName} */ name,
     /** @type {any} */ item,
     /** @type {any} */ priority = LOWEST_PRIORITY
@@ -76,18 +75,18 @@ const addToSortedSet = catchAndLog(
 /**
  * ZPOPMIN is atomic, so two processes never receive the same queued call. It is sent in a script, because a plain retry
  * would pop a second call, and drop the first.
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
- * @param {import('./types').State} state
+ * @param {import('./types').Context} context
  * @param {SetName} name
  * @returns {Promise<import('./pops/pending-pops').Taken>}
  */
-async function takeFirst(client, logger, { records }, name) {
+async function takeFirst({ client, logger, state }, name) {
   const membersOf = (/** @type {any} */ [member]) => (member === undefined ? [] : [withoutTimestamp(member)]);
   try {
     const plain = () => client.zpopmin(name);
     return {
-      members: membersOf(await records.runOnce(client, { script: RECORDED.pop, key: name, args: [], plain }))
+      members: membersOf(
+        await state.records.runOnce(client, { script: RECORDED.pop, key: name, args: [], plain })
+      )
     };
   } catch (error) {
     logger.error(error, `retrieveFromSortedSet: error popping from sorted set ${name}`);
@@ -96,34 +95,30 @@ async function takeFirst(client, logger, { records }, name) {
 }
 
 /**
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
- * @param {import('./types').State} state
+ * @param {import('./types').Context} context
  * @param {SetName} name
  * @returns {Promise<string | undefined>}
  */
-async function retrieveFromSortedSet(client, logger, state, name) {
+async function retrieveFromSortedSet({ client, logger, state }, name) {
   const [item] = await state.pops.popForNewest(client, [name], (handle) =>
-    takeFirst(handle, logger, state, name)
+    takeFirst({ client: handle, logger, state }, name)
   );
   return item;
 }
 
 const sortedSetLength = catchAndLog(
-  (client, _logger, /** @type {SetName} */ name) => client.zcard(name),
+  ({ client }, /** @type {SetName} */ name) => client.zcard(name),
   (name) => `sortedSetLength: error reading the length of sorted set ${name}`
 );
 
 /**
  * Removes and returns the matching items. After an error, it still returns the items that were already
  * removed.
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
- * @param {import('./types').State} state
+ * @param {import('./types').Context} context
  * @param {SetName} name
  * @param {string} pattern
  */
-async function retrieveByPatternSortedSet(client, logger, state, name, pattern) {
+async function retrieveByPatternSortedSet({ client, logger, state }, name, pattern) {
   const members = await state.pops.popForNewest(client, [name, pattern], async (handle, onReply) => {
     const taken = await takeMatching(handle, name, pattern, onReply);
     if (taken.error)
@@ -134,7 +129,7 @@ async function retrieveByPatternSortedSet(client, logger, state, name, pattern) 
 }
 
 const sortedSetPositionByPattern = catchAndLog(
-  async (client, logger, /** @type {SetName} */ name, /** @type {string} */ pattern) => {
+  async ({ client, logger }, /** @type {SetName} */ name, /** @type {string} */ pattern) => {
     const { ranks, error } = await rankMatching(client, name, pattern);
     if (error) logger.error(error, `sortedSetPositionByPattern: error scanning sorted set ${name}`);
     return ranks;
@@ -145,14 +140,13 @@ const sortedSetPositionByPattern = catchAndLog(
 /**
  * Resolves to undefined if the scan fails. Unlike `listQueues`, it rejects if the length of a queue cannot be
  * read, as realtimedb-helpers does.
- * @param {import('./types').Client} client
- * @param {import('./types').Logger} logger
+ * @param {import('./types').Context} context
  * @param {AccountSid} accountSid
  * @param {Glob} [glob]
  */
-async function listSortedSets(client, logger, accountSid, glob) {
-  const keys = await scanQueues(client, logger, 'listSortedSets', accountSid, glob);
-  return keys && withLengths(client, 'zcard', keys);
+async function listSortedSets(context, accountSid, glob) {
+  const keys = await scanQueues(context, 'listSortedSets', accountSid, glob);
+  return keys && withLengths(context.client, 'zcard', keys);
 }
 
 module.exports = {

@@ -98,3 +98,10 @@ export interface State {
   overwrites: Overwrites;
   pops: PendingPops;
 }
+
+/** The first argument of every helper. */
+export interface Context {
+  client: Client;
+  logger: Logger;
+  state: State;
+}

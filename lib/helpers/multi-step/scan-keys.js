@@ -54,8 +54,7 @@ async function withLengths(client, command, keys) {
 
 const scanQueues = catchAndLog(
   async (
-    client,
-    logger,
+    { client, logger },
     /** @type {string} */ helper,
     /** @type {AccountSid} */ accountSid,
     /** @type {Glob} */ glob

@@ -99,11 +99,12 @@ async function runPlainInstead(plain, onAccepted) {
  * Sends a script that has no record, or its plain commands if the server refuses it.
  * @param {Client} client
  * @param {import('./script-policy').ScriptPolicy} scripts
- * @param {{script: string, keys: unknown[], args: unknown[], plain: () => Promise<unknown>}} write
+ * @param {{script: string, keys: unknown[], args: unknown[], plain: () => Promise<unknown>, isEvalRefused?: boolean}} write
+ *   `isEvalRefused`: the server has just refused EVAL in this call, which `scripts` does not know yet
  * @returns {Promise<unknown>}
  */
-async function scriptOrPlain(client, scripts, { script, keys, args, plain }) {
-  if (scripts.isRefused(script)) return plain();
+async function scriptOrPlain(client, scripts, { script, keys, args, plain, isEvalRefused }) {
+  if (isEvalRefused || scripts.isRefused(script)) return plain();
   try {
     return await client.eval(script, keys.length, ...keys, args);
   } catch (/** @type {any} */ error) {

@@ -1,5 +1,7 @@
 'use strict';
 
+/** @import { Client, Context } from '../types' */
+
 /**
  * Creates a helper that logs errors and resolves to `fallback` instead of rejecting.
  *
@@ -8,19 +10,17 @@
  * @template {any[]} A
  * @template R
  * @template [F=undefined]
- * @param {(client: import('../types').Client, logger: import('../types').Logger, ...args: A) => Promise<R>}
- *   work
+ * @param {(context: Context, ...args: A) => Promise<R>} work
  * @param {(...args: A) => string} describe names the operation and the key, never a value
  * @param {F} [fallback]
- * @returns {(client: import('../types').Client, logger: import('../types').Logger, ...args: A) => Promise<R |
- *   F>}
+ * @returns {(context: Context, ...args: A) => Promise<R | F>}
  */
 function catchAndLog(work, describe, fallback) {
-  return async (client, logger, ...args) => {
+  return async (context, ...args) => {
     try {
-      return await work(client, logger, ...args);
+      return await work(context, ...args);
     } catch (err) {
-      logger.error(err, describe(...args));
+      context.logger.error(err, describe(...args));
       return /** @type {F} */ (fallback);
     }
   };
@@ -38,21 +38,19 @@ const executedReply = (error) => (error?.reply instanceof Error ? undefined : er
  * dropping the call, and the apps cannot handle a counter that is undefined.
  * @template {any[]} A
  * @template R
- * @param {(client: import('../types').Client, logger: import('../types').Logger, ...args: A) => Promise<any>}
- *   write
- * @param {(reply: any, client: import('../types').Client) => R} toResult
+ * @param {(context: Context, ...args: A) => Promise<any>} write
+ * @param {(reply: any, client: Client) => R} toResult
  * @param {(...args: A) => string} describe
- * @returns {(client: import('../types').Client, logger: import('../types').Logger, ...args: A) => Promise<R |
- *   undefined>}
+ * @returns {(context: Context, ...args: A) => Promise<R | undefined>}
  */
 function returnIfExecuted(write, toResult, describe) {
-  return async (client, logger, ...args) => {
+  return async (context, ...args) => {
     try {
-      return toResult(await write(client, logger, ...args), client);
+      return toResult(await write(context, ...args), context.client);
     } catch (/** @type {any} */ err) {
-      logger.error(err, describe(...args));
+      context.logger.error(err, describe(...args));
       const reply = executedReply(err);
-      return reply === undefined ? undefined : toResult(reply, client);
+      return reply === undefined ? undefined : toResult(reply, context.client);
     }
   };
 }
