@@ -71,12 +71,13 @@ async function deleteEphemeralGateway({ client, logger }, ipAddress, voipCarrier
 async function queryEphemeralGateways({ client, logger }, ipAddress) {
   const key = keyOf(ipAddress);
   return logAndRethrow(logger, `queryEphemeralGateways: error reading ${key}`, async () => {
+    const carriers = await client.hgetall(key);
     const now = nowInSeconds();
     /** @type {string[]} */
     const active = [];
     /** @type {string[]} */
     const expired = [];
-    for (const [sid, expiresAt] of Object.entries(await client.hgetall(key))) {
+    for (const [sid, expiresAt] of Object.entries(carriers)) {
       if (Number.parseInt(expiresAt, 10) > now) active.push(sid);
       else expired.push(sid);
     }
