@@ -166,8 +166,17 @@ describe('on a server without scripts', () => {
     const { client, ...h } = await setUp(t, NO_SCRIPTS);
     await client.zadd('active-call-sids', 1, 'call:account:ended');
     await h.incrKey('n');
-    await Promise.all([h.createHash('h', { a: 1 }), h.decrKeyIfExists('n'), h.purgeCalls()]);
+    const calls = [h.createHash('h', { a: 1 }), h.decrKeyIfExists('n'), h.purgeCalls()];
+    assert.deepEqual(await Promise.all(calls), [true, 5, 1]);
     assert.deepEqual(client.stats().errors, { NOPERM: 1 });
+  });
+
+  it('every purge removes the expired calls, not only the first', async (t) => {
+    const { client, purgeCalls } = await setUp(t, NO_SCRIPTS);
+    for (const callSid of ['first', 'second']) {
+      await client.zadd('active-call-sids', 1, `call:account:${callSid}`);
+      assert.deepEqual([await purgeCalls(), await client.zcard('active-call-sids')], [1, 0], callSid);
+    }
   });
 
   it('one line is logged, whichever helper is refused first', async (t) => {
