@@ -10,7 +10,13 @@ const client = new Redis(process.env.REDIS_URL ?? 'redis://localhost:6379');
 client.on('error', ({ code, message }) => console.error(code, message));
 
 const server = http.createServer(async (_request, response) => {
-  response.end(`visit ${await client.incr('visits')}`);
+  // Node.js does not await this listener, so an error that it does not catch would end the process.
+  try {
+    response.end(`visit ${await client.incr('visits')}`);
+  } catch (/** @type {any} */ error) {
+    console.error(error.code, error.message);
+    response.writeHead(503).end('please try again');
+  }
 });
 server.listen(process.env.PORT ?? 3000, () => {
   const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());

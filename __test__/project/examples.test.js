@@ -20,6 +20,8 @@ const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary')
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
+const { proxiesFor, redisFor } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
 const { runList } = require('../support/run-list');
 
 const ROOT = path.join(__dirname, '../..');
@@ -27,6 +29,7 @@ const FOLDER = path.join(ROOT, 'examples');
 const ALL = fs.readdirSync(FOLDER);
 const readme = fs.readFileSync(path.join(ROOT, 'README.md'), 'utf8');
 const readmeExamples = Array.from(readme.matchAll(/^```(?:js|ini)\n(.+?)^```/gms), ([, code]) => code);
+const SERVERS = ALL.filter((name) => fs.readFileSync(path.join(FOLDER, name), 'utf8').includes('.listen('));
 const LIMIT_MS = 60_000;
 const HOST = '127.0.0.1';
 
@@ -240,6 +243,37 @@ describe('the example', { concurrency: 4 }, () => {
     const ended = once(child, 'exit');
     child.kill('SIGTERM');
     assert.deepEqual([await last, await ended], [['closed'], [0, null]]);
+  });
+
+  for (const name of SERVERS) {
+    it(`${name} keeps serving after a lost reply`, async (t) => {
+      const [proxy] = (await proxiesFor(t, [await redisFor(t)])).proxies;
+      proxy.plannedReset = { arrives: true };
+      const { child, url } = await started(name, { REDIS_URL: `redis://${proxy.host}:${proxy.port}` });
+      t.after(() => child.kill());
+
+      await probed(url, 'readyz');
+      await pollUntil(() => proxy.plannedReset === undefined && proxy.accepted > 1);
+      await pollUntil(async () => (await probed(url, 'readyz')).status === 200);
+    });
+  }
+
+  it('token-auth.js gets its next token after a lost reply', async (t) => {
+    const server = await redisFor(t, { users: ['user app on nopass ~* +@all'] });
+    const [proxy] = (await proxiesFor(t, [server])).proxies;
+    // The handshake asks for the connection's id too, so the second integer is the example's first reply.
+    let integers = 0;
+    proxy.rewriteReply = (reply) => {
+      if (/^:\d/.test(reply) && ++integers === 2) proxy.dropConnections();
+      return reply;
+    };
+    const [line] = await outputOf('token-auth.js', {
+      REDIS_URL: `redis://${proxy.host}:${proxy.port}`,
+      REDIS_USER: 'app',
+      TOKEN_COMMAND: 'echo token-$$',
+      REUSE_TOKEN_MS: '500'
+    });
+    assert.deepEqual([line, proxy.accepted], ['new token, same connection: true', 2]);
   });
 
   for (const name of ALL) {
