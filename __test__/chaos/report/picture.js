@@ -8,7 +8,7 @@ const { median } = require('../summary');
 
 /** @import { ClientName, Outcome, Row, Span } from '../types' */
 /** @typedef {{client: ClientName, name: string, detail: string}} Shown */
-/** @typedef {Shown & {hang: Outcome, planned: Outcome}} Line */
+/** @typedef {Shown & {hang: Outcome, rejected: number, planned: Outcome}} Line */
 
 const [HANG, PLANNED] = ['stop', 'planned'];
 /** @type {Span} */
@@ -56,10 +56,12 @@ function medianRun(rows, id, client, figure) {
   return run;
 }
 
-/** @param {Outcome} outcome @returns {string} how the outage ended */
-function describeOutage({ longestStall, unsettled, failed }) {
+/** @param {Outcome} outcome */
+const rejectedIn = ({ failed }) => Object.values(failed).reduce((sum, each) => sum + each, 0);
+
+/** @param {Outcome} outcome @param {number} rejected @returns {string} how the outage ended */
+function describeOutage({ longestStall, unsettled }, rejected) {
   if (unsettled > 0) return 'no reply until the end of the run';
-  const rejected = Object.values(failed).reduce((sum, each) => sum + each, 0);
   const wait = `writes wait up to ${(Number(longestStall) / 1000).toFixed(1)} s`;
   return rejected === 0 ? wait : `${wait}; ${count(rejected)} are rejected`;
 }
@@ -88,7 +90,7 @@ function drawLines(lines) {
   const usual = 100 * Math.round(Number(median(calm)) / 100);
   const scale = BAR.width / Math.max(1, ...lines.map(({ planned }) => planned.lost));
 
-  return lines.map(({ client, name, detail, hang, planned }, i) => {
+  return lines.map(({ client, name, detail, hang, rejected, planned }, i) => {
     const [colours, weight] = client === 'native' ? [OWN_COLOURS, BOLD] : [OTHER_COLOURS, ''];
     const base = baseOf(i);
     const label = `font-size="15" ${weight}`;
@@ -96,7 +98,7 @@ function drawLines(lines) {
       text(10, base - 22, name, `font-size="15" ${BOLD}`),
       text(10, base - 6, detail),
       curve(hang.replies ?? [], { base, usual, colour: colours[0] }),
-      text(xOf(0) + 6, base + 15, describeOutage(hang), `font-size="13" ${weight}`),
+      text(xOf(0) + 6, base + 15, describeOutage(hang, rejected), `font-size="13" ${weight}`),
       bar(BAR.left, base - 14, {
         widths: [planned.lost * scale],
         colours,
@@ -135,12 +137,13 @@ function picture(rows) {
   const lines = SHOWN.map((shown) => ({
     ...shown,
     hang: medianRun(rows, HANG, shown.client, ({ longestStall }) => longestStall),
+    rejected: rejectedIn(medianRun(rows, HANG, shown.client, rejectedIn)),
     planned: medianRun(rows, PLANNED, shown.client, ({ lost }) => lost)
   }));
   const label = lines
     .map(
-      ({ name, detail, hang, planned }) =>
-        `${name}, ${detail}. When the master hangs: ${describeOutage(hang)}. ` +
+      ({ name, detail, hang, rejected, planned }) =>
+        `${name}, ${detail}. When the master hangs: ${describeOutage(hang, rejected)}. ` +
         `Writes lost in a planned failover: ${count(planned.lost)}.`
     )
     .join(' ');

@@ -1,0 +1,10 @@
+'use strict';
+
+const assert = require('node:assert/strict');
+const { it } = require('node:test');
+const { textOf } = require('../consumers/docs');
+
+it("the README's picture and table agree on the writes that are rejected in a hang", () => {
+  const rejected = /^\| the master hangs .*/m.exec(textOf('README.md'))[0].split('|')[5].trim();
+  assert.equal(/([\d,]+) are rejected/.exec(textOf('docs/failover/failover.svg'))?.[1] ?? '0', rejected);
+});
