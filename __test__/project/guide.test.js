@@ -4,15 +4,21 @@
 // Runs the examples of docs/guide.md, and checks what the page says about lost replies and failovers.
 
 const assert = require('node:assert/strict');
+const { execFile } = require('node:child_process');
 const { EventEmitter, once } = require('node:events');
+const fs = require('node:fs');
+const path = require('node:path');
 const { describe, it } = require('node:test');
-const { format } = require('node:util');
+const { format, promisify } = require('node:util');
+const { toolScript } = require('../../scripts/common/npm-packages');
+const { ROOT } = require('../../scripts/common/root');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { textOf } = require('../consumers/docs');
 const { QUICK_SENTINELS, clientFor, proxiesFor, redisFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 const { runList } = require('../support/run-list');
 
-const EXAMPLES = Array.from(textOf('docs/guide.md').matchAll(/^```js\n(.+?)^```/gms), ([, code]) => code);
+const EXAMPLES = Array.from(textOf('docs/guide.md').matchAll(/^```[jt]s\n(.+?)^```/gms), ([, code]) => code);
 const MAYBE_EXECUTED = { code: 'ERR_REDIS_MAYBE_EXECUTED' };
 const AsyncFunction = (async () => undefined).constructor;
 
@@ -55,7 +61,7 @@ async function standalone(t) {
   const loseNextReply = () => {
     proxy.plannedReset = { arrives: true };
   };
-  return { server, redis, loseNextReply };
+  return { server, proxy, redis, loseNextReply };
 }
 
 describe('the example', { concurrency: 4 }, () => {
@@ -71,7 +77,35 @@ describe('the example', { concurrency: 4 }, () => {
     assert.deepEqual(lines, promisedBy(connect));
   });
 
-  for (const part of ['withOptions', 'pipeline()', "hset('job", 'watch(', 'raiseTo', 'scanStream', 'xread']) {
+  const imports = exampleWith('import ');
+  itRuns('with import compiles as TypeScript, and runs as an ES module', [imports], async (t) => {
+    markAsRun(imports);
+    const cwd = temporaryFolder('guide-');
+    fs.mkdirSync(path.join(cwd, 'node_modules/@jambonz'), { recursive: true });
+    fs.symlinkSync(ROOT, path.join(cwd, 'node_modules/@jambonz/redis-native'));
+    fs.symlinkSync(path.join(ROOT, 'node_modules/@types'), path.join(cwd, 'node_modules/@types'));
+    for (const name of ['app.mts', 'app.mjs']) fs.writeFileSync(path.join(cwd, name), imports);
+
+    const { host, port } = await redisFor(t);
+    const env = { ...process.env, JAMBONES_REDIS_HOST: host, JAMBONES_REDIS_PORT: String(port) };
+    const node = (...args) => promisify(execFile)(process.execPath, args, { cwd, env });
+    await node(
+      toolScript('typescript', 'tsc'),
+      ...'--noEmit --strict --module nodenext --types node app.mts'.split(' ')
+    );
+    assert.deepEqual((await node('app.mjs')).stdout.trim().split('\n'), promisedBy(imports));
+  });
+
+  for (const part of [
+    'withOptions',
+    'pipeline()',
+    "hset('job",
+    'watch(',
+    'raiseTo',
+    'scanStream',
+    'xread(',
+    'getBuffer'
+  ]) {
     const code = exampleWith(part);
     itRuns(`with ${part} prints what the page shows`, [code], async (t) => {
       const { redis } = await standalone(t);
@@ -193,6 +227,48 @@ it('the worker outlasts a deadline, and shuts down while Redis is down', async (
   signals.emit('SIGTERM');
   await ended;
   assert.match(lines[1], /^ERR_REDIS_DEADLINE/);
+});
+
+describe('the worker of a consumer group', { concurrency: 2 }, () => {
+  const code = exampleWith('xreadgroup');
+
+  async function startWorker(t, redis) {
+    const work = await start(code, { redis }, 'work').ended;
+    const handled = [];
+    const controller = new AbortController();
+    t.after(() => controller.abort());
+    work('first', ([, task]) => handled.push(task), controller.signal);
+    return handled;
+  }
+
+  itRuns('handles an entry whose reply was lost', [code], async (t) => {
+    const { server, proxy, redis } = await standalone(t);
+    let deliveries = 0;
+    proxy.rewriteReply = (reply) => {
+      if (reply.includes('transcribe') && ++deliveries === 1) proxy.dropConnections();
+      return reply;
+    };
+    await server.cli('XADD', 'tasks', '*', 'task', 'transcribe');
+
+    const handled = await startWorker(t, redis);
+    await pollUntil(async () => handled.length > 0 && (await redis.xpending('tasks', 'workers'))[0] === 0);
+    assert.deepEqual([handled, deliveries], [['transcribe'], 2]);
+  });
+
+  it('continues after a hang of the master', async (t) => {
+    const deployment = await sentinelsFor(t, { ...QUICK_SENTINELS, replicas: 1, sentinels: 1, quorum: 1 });
+    const { master } = deployment;
+    const connect = () => clientFor(t, deployment).client;
+    const redis = connect();
+    const handled = await startWorker(t, redis);
+    await redis.xadd('tasks', '*', 'task', 'before');
+    await pollUntil(() => handled.includes('before'));
+
+    await pollUntil(async () => /blocked_clients:1/.test(await master.cli('INFO', 'clients')));
+    master.pause();
+    await connect().xadd('tasks', '*', 'task', 'after');
+    await pollUntil(() => handled.includes('after'));
+  });
 });
 
 it('every example of the guide is run by a test', () => {
