@@ -29,6 +29,7 @@ const {
 const { keyPositions } = require('../../commands/key-positions');
 const { bytesOf } = require('../../connection/encode');
 const { MAX_TIMER_MS, MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../../connection/durations');
+const { conflictReplies } = require('./conflict-replies');
 const { ExecResults } = require('./exec-results');
 const { UnattributedUnwatches } = require('./unattributed-unwatches');
 const { UncountedWatches } = require('./uncounted-watches');
@@ -405,7 +406,7 @@ class Watches {
       if (replies.at(-1) !== null && (condition?.isMet ?? isUnchanged)) return replies;
 
       await this.#waitForOthers(used, flags & USER_TIMEOUT ? end : Infinity);
-      return [null];
+      return conflictReplies(commands, flags);
     } finally {
       this.#unwatches.onExecResult();
     }

@@ -1,0 +1,15 @@
+'use strict';
+
+const { BYTES } = require('../../commands/delivery');
+
+/**
+ * @param {import('../../connection/encode').Argument[][]} commands from MULTI to EXEC
+ * @param {number} flags
+ * @returns {unknown[]} the replies that the server gives to a transaction whose watched key has changed
+ */
+function conflictReplies(commands, flags) {
+  const statuses = ['OK', ...commands.slice(2).map(() => 'QUEUED')];
+  return [...statuses.map((status) => (flags & BYTES ? Buffer.from(status) : status)), null];
+}
+
+module.exports = { conflictReplies };
