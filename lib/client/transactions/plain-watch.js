@@ -4,6 +4,7 @@
 
 const { IDEMPOTENT, KEYLESS, UNWATCH, USER_TIMEOUT, WATCH, withRetry } = require('../../commands/delivery');
 const { ReplyError } = require('../../errors');
+const { conflictReplies } = require('./conflict-replies');
 
 /** @typedef {import('../../connection/encode').Argument} Argument */
 /**
@@ -17,9 +18,6 @@ const { ReplyError } = require('../../errors');
  *   `failed`: the watch is over for the application, but the server or the addon may still have it.
  *   `ended`: nothing is watched.
  */
-
-/** @type {(commands: Argument[][]) => unknown[]} the replies to a transaction whose watched key has changed */
-const conflictReplies = (commands) => ['OK', ...commands.slice(2).map(() => 'QUEUED'), null];
 
 /**
  * WATCH with `sharedWatch: false`. As in ioredis, commands are sent as they are, and the watch belongs to the
@@ -99,7 +97,7 @@ class PlainWatch {
     if (state === 'failed') this.#sendUnwatch(flags, deadline).catch(() => undefined);
     const reply =
       state === 'lost'
-        ? this.#sendUnwatch(flags, deadline).then(() => conflictReplies(commands))
+        ? this.#sendUnwatch(flags, deadline).then(() => conflictReplies(commands, flags))
         : this.#sink().requestGroup(group);
     watch.state = 'ending';
 
@@ -108,7 +106,7 @@ class PlainWatch {
         // The addon answers all commands, even MULTI, with null or with the refusal that has held them.
         const [toMulti] = replies;
         watch.state = toMulti === null || toMulti instanceof Error ? 'failed' : 'ended';
-        return toMulti === null ? conflictReplies(commands) : replies;
+        return toMulti === null ? conflictReplies(commands, flags) : replies;
       },
       (error) => {
         // As in ioredis, a transaction that is not allowed in subscriber mode leaves the watch in place.
