@@ -28,6 +28,29 @@ const bytesOf = (arg) =>
     : Buffer.from(/** @type {string} */ (arg)).toString('latin1');
 
 /**
+ * A Buffer that was transferred to another thread looks empty. It is not copied, so that encoding it still fails.
+ * @param {Argument} arg
+ */
+const needsCopy = (arg) => typeof arg !== 'string' && arg.length > 0;
+
+/**
+ * The application may reuse a Buffer as soon as its call returns. So code that sends arguments later keeps a snapshot.
+ * @param {Argument[]} args
+ * @returns {Argument[]} the same array if it has only strings
+ */
+const snapshot = (args) =>
+  args.some(needsCopy) ? args.map((arg) => (needsCopy(arg) ? Buffer.from(arg) : arg)) : args;
+
+/**
+ * @param {import('./connection').Group} group
+ * @returns {import('./connection').Group} the group with a snapshot of each command
+ */
+const snapshotGroup = (group) =>
+  group.commands.some((args) => args.some(needsCopy))
+    ? { ...group, commands: group.commands.map(snapshot) }
+    : group;
+
+/**
  * Returns an upper bound for the size of a command in RESP.
  * @param {Argument[]} args
  */
@@ -157,3 +180,5 @@ exports.Encoder = Encoder;
 exports.bytesOf = bytesOf;
 exports.checkArgumentSizes = checkArgumentSizes;
 exports.sizeBound = sizeBound;
+exports.snapshot = snapshot;
+exports.snapshotGroup = snapshotGroup;

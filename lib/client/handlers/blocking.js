@@ -5,6 +5,7 @@ const table = require('../../commands/command-table');
 const { BLOCKING, MAX_DEADLINE_MS, USER_TIMEOUT, BLOCKING_POP } = require('../../commands/delivery');
 const { streamOption } = require('../../commands/key-positions');
 const { DEFAULT_BLOCKING_GRACE_MS } = require('../../connection/durations');
+const { snapshot } = require('../../connection/encode');
 const { flagsForRole } = require('../routing/middleware');
 
 /** @typedef {import('../../connection/encode').Argument} Argument */
@@ -115,7 +116,8 @@ const ownLimit = (handle, deadline) =>
  * Runs a command that may block.
  * @type {import('./routes').Handler}
  */
-function runBlocking(core, handle, name, args, flags) {
+function runBlocking(core, handle, name, given, flags) {
+  const args = snapshot(given);
   const timeout = blockingTimeoutOf(name, args);
   if (timeout === undefined) return core.sink.request(name, args, flags, handle.deadline);
 

@@ -15,6 +15,7 @@ const {
 } = require('../../commands/delivery');
 const { Connection } = require('../../connection/connection');
 const { MAX_TIMER_MS } = require('../../connection/durations');
+const { snapshotGroup } = require('../../connection/encode');
 const { forgetAtExit } = require('../../connection/exit');
 const { FAILURES } = require('../../connection/native/shared');
 const { commandError } = require('../../connection/replies/failures');
@@ -237,7 +238,12 @@ class AuxConnection extends Connection {
     // Reading the clock for each command would be slow, so the commands of a batch share one reading.
     if (this.batch.size === 0) this.#now = performance.now();
     /** @type {Request} */
-    const request = { pending, group, database, since: this.#limit?.start ?? this.#now };
+    const request = {
+      pending,
+      group: snapshotGroup(group),
+      database,
+      since: this.#limit?.start ?? this.#now
+    };
     pending.request = request;
 
     if (state === 'open' || state === 'closed') return super.submit(pending, group);

@@ -27,7 +27,7 @@ const {
   WRITE
 } = require('../../commands/delivery');
 const { keyPositions } = require('../../commands/key-positions');
-const { bytesOf } = require('../../connection/encode');
+const { bytesOf, snapshot } = require('../../connection/encode');
 const { MAX_TIMER_MS, MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../../connection/durations');
 const { conflictReplies } = require('./conflict-replies');
 const { ExecResults } = require('./exec-results');
@@ -182,11 +182,12 @@ class Watches {
   }
 
   /**
-   * @param {Argument[]} keys
+   * @param {Argument[]} given the keys
    * @param {number} flags the flags for the type of the reply
    * @param {number} deadline
    */
-  async watch(keys, flags, deadline) {
+  async watch(given, flags, deadline) {
+    const keys = snapshot(given);
     const start = performance.now();
     const holds = keys.flatMap((key) => this.#keys.get(bytesOf(key))?.hold ?? []);
     this.#openSince ??= this.#results.count;
