@@ -7,6 +7,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { Cursors } = require('../../lib/client/handlers/cursors');
+const { seeded } = require('../../scripts/servers/seeded');
 const { withProxy } = require('../support/fixtures');
 
 const KEYS = 3000;
@@ -67,6 +68,66 @@ describe('a scan', () => {
       assert.ok(found.length < (KEYS + 1000) * each, `${found.length}`);
     });
   }
+
+  async function restartFor(...clients) {
+    await place.server.cli('SAVE');
+    await place.server.restart();
+    await Promise.all(clients.map((client) => client.ping()));
+  }
+
+  /** Returns the pages from a cursor to the end. `nextClient` chooses the client for each. */
+  async function pagesFrom(start, nextClient, count = 100) {
+    const pages = [];
+    let cursor = start;
+    do {
+      const [next, keys] = await nextClient(pages.length).scan(cursor, 'COUNT', count);
+      cursor = next;
+      assert.ok(pages.push(keys) < (20 * KEYS) / count, 'the scan does not end');
+    } while (cursor !== '0');
+    return pages;
+  }
+
+  const keyCount = (pages) => new Set(pages.flat()).size;
+
+  it('restarts together with other scans, wherever each began and stands', async () => {
+    await fill('MSET');
+    const [client, other] = [place.viaProxy(), place.viaProxy()];
+    const next = async (cursor, count, redis = client) => (await redis.scan(cursor, 'COUNT', count))[0];
+    const paused = await next('0', 100);
+    const repeated = await next('0', 500);
+    const current = await next(repeated, 500);
+    const takenOver = await next(await next('0', 700, other), 700);
+    // This scan passes the cursor of the paused one.
+    await pagesFrom('0', () => client);
+
+    await restartFor(client);
+    const scans = [paused, repeated, current, takenOver].map((cursor) => pagesFrom(cursor, () => client));
+    assert.deepEqual((await Promise.all(scans)).map(keyCount), Array(4).fill(KEYS));
+  });
+
+  it('has pages of the usual size after a restart, if the earlier scans have finished', async () => {
+    await fill('MSET');
+    const client = place.viaProxy();
+    await pagesFrom('0', () => client, 2);
+    await restartFor(client);
+
+    const pages = await pagesFrom('0', () => client, 10);
+    assert.match(
+      await place.server.cli('INFO', 'commandstats'),
+      new RegExp(`cmdstat_scan:calls=${pages.length},`)
+    );
+  });
+
+  const random = seeded(1);
+  for (const [how, choose] of Object.entries({ 'in turn': (page) => page % 2, 'at random': () => random(2) }))
+    it(`ends after a restart if two clients read its pages ${how}`, async () => {
+      await fill('MSET');
+      const pool = [place.viaProxy(), place.viaProxy()];
+      const scan = () => pagesFrom('0', (page) => pool[choose(page)], 10);
+      await scan();
+      await restartFor(...pool);
+      assert.equal(keyCount(await scan()), KEYS);
+    });
 
   it('finds all keys after a reconnect if the ACL denies INFO', async () => {
     await fill('MSET');

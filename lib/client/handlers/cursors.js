@@ -1,9 +1,8 @@
 'use strict';
 
 const { CURSOR_AT, IDEMPOTENT, KEYLESS } = require('../../commands/delivery');
-
-/** The number of remembered cursors is limited, because some scans are never finished. */
-const MAX_CURSORS = 10_000;
+const { snapshot } = require('../../connection/encode');
+const { OpenScans } = require('./open-scans');
 
 /**
  * @typedef {import('../../connection/encode').Argument[]} Arguments a command name, followed by its arguments
@@ -29,16 +28,9 @@ class Cursors {
    */
   #previousProcess;
   #reconnectCount = 0;
-  /**
-   * The cursors that the current server process has returned.
-   * @type {Set<string>}
-   */
-  #own = new Set();
-  /**
-   * The cursors that earlier server processes have returned.
-   * @type {Set<string>}
-   */
-  #stale = new Set();
+  /** `#process` has resolved, so it is known which cursors are stale. */
+  #isIdentified = false;
+  #scans = new OpenScans();
 
   /**
    * @param {(name: string, args: Arguments, flags: number) => Promise<any>} requestInternal sends a command of
@@ -53,28 +45,32 @@ class Cursors {
     this.#reconnectCount++;
     this.#previousProcess = this.#process ?? this.#previousProcess;
     this.#process = undefined;
+    this.#isIdentified = false;
   }
 
   /**
    * @param {string} name
-   * @param {Arguments} args
+   * @param {Arguments} given
    * @param {(args: Arguments) => Promise<any>} send
    * @returns {Promise<[string | Buffer, any[]]>} a cursor and a page, both from the same server process
    */
-  async page(name, args, send) {
+  async page(name, given, send) {
+    const args = snapshot(given);
     const at = CURSOR_AT[name];
-    const scanId = at === 1 ? name : `${name} ${args[1]}`;
+    const scan = {
+      target: at === 1 ? name : `${name} ${args[1]}`,
+      signature: args.toSpliced(at, 1).join(' ')
+    };
     let cursor = String(args[at]);
     /** @type {any[][]} */
     let pages = [];
 
     for (;;) {
-      const isKnown = this.#process !== undefined;
       const processAtSend = this.#identify();
       // Only a cursor that may be stale waits for INFO. Other scans are sent at once, so that later commands
       // cannot overtake them.
-      if (!isKnown && cursor !== '0' && this.#own.size > 0) await processAtSend;
-      if (pages.length === 0 && this.#stale.has(`${scanId} ${cursor}`)) cursor = '0';
+      if (!this.#isIdentified && cursor !== '0' && this.#scans.hasAny) await processAtSend;
+      if (pages.length === 0 && this.#scans.isStale(scan, cursor)) cursor = '0';
 
       const reply = await send(args.with(at, cursor));
       const isWholeScan = cursor === '0' && String(reply[0]) === '0';
@@ -89,8 +85,8 @@ class Cursors {
       pages.push(reply[1]);
       // An older scan may hold the same cursor from an earlier process, and the two could not be told apart.
       // So the next page is read, too.
-      if (this.#stale.has(`${scanId} ${cursor}`)) continue;
-      if (cursor !== '0') remember(this.#own, `${scanId} ${cursor}`);
+      if (this.#scans.isStale(scan, cursor)) continue;
+      this.#scans.advance(scan, String(args[at]), cursor);
       return [reply[0], pages.length > 1 ? pages.flat() : reply[1]];
     }
   }
@@ -114,22 +110,12 @@ class Cursors {
     const isSameConnection = reconnectCount === this.#reconnectCount;
     const runId = isSameConnection ? (/^run_id:(\w+)/m.exec(info)?.[1] ?? '') : '';
     const known = await previousProcess;
+    if (reconnectCount === this.#reconnectCount) this.#isIdentified = true;
     if (known !== undefined && runId !== '' && known.runId === runId) return known;
 
-    for (const cursor of this.#own) remember(this.#stale, cursor);
-    this.#own.clear();
+    this.#scans.markStale();
     return { runId };
   }
-}
-
-/**
- * @param {Set<string>} cursors
- * @param {string} cursor
- */
-function remember(cursors, cursor) {
-  cursors.delete(cursor);
-  cursors.add(cursor);
-  if (cursors.size > MAX_CURSORS) cursors.delete(/** @type {string} */ (cursors.values().next().value));
 }
 
 exports.Cursors = Cursors;
