@@ -1,6 +1,7 @@
 'use strict';
 
 const { BYTES, USER_TIMEOUT } = require('../../commands/delivery');
+const { snapshot } = require('../../connection/encode');
 const { ReplyError } = require('../../errors');
 
 /** @typedef {import('../core').Core} Core */
@@ -49,7 +50,7 @@ class InlineTransaction {
    * @returns {Promise<any>}
    */
   add(name, args, asBytes, script) {
-    this.#pipeline._enqueue({ name, args, asBytes, callback: undefined, script });
+    this.#pipeline._enqueue({ name, args: snapshot(args), asBytes, callback: undefined, script });
     return this.#started.then(() => (asBytes ? Buffer.from('QUEUED') : 'QUEUED'));
   }
 
