@@ -81,6 +81,12 @@ describe('a scan stream', () => {
     await assert.rejects(all(closed.scanStream()), { code: 'ERR_REDIS_CLOSED' });
   });
 
+  it('ignores an empty match or type, and a count of 0', async () => {
+    await client.set('k', 'v');
+    for (const options of [{ match: '' }, { type: '' }, { count: 0 }])
+      assert.deepEqual(await all(client.scanStream(options)), ['k']);
+  });
+
   it('ignores options that are null', async () => {
     await client.set('k', 'v');
     assert.deepEqual(await all(client.scanStream({ match: null, type: undefined })), ['k']);

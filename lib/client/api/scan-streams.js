@@ -23,9 +23,9 @@ class ScanStream extends Readable {
     this.scan = scan;
     this.before = key === undefined ? [] : [key];
     this.after = [
-      ...(match === undefined ? [] : ['MATCH', match]),
-      ...(type === undefined ? [] : ['TYPE', type]),
-      ...(count === undefined ? [] : ['COUNT', count]),
+      ...(match ? ['MATCH', match] : []),
+      ...(type ? ['TYPE', type] : []),
+      ...(count ? ['COUNT', count] : []),
       ...(noValues ? ['NOVALUES'] : [])
     ];
     this.cursor = '0';
