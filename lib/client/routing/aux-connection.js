@@ -1,6 +1,6 @@
 'use strict';
 
-const { clearTimeout, performance, setTimeout } = require('../../clock');
+const { clearInterval, clearTimeout, performance, setInterval, setTimeout } = require('../../clock');
 const {
   BLOCKING,
   DELAYED,
@@ -18,7 +18,7 @@ const { MAX_TIMER_MS } = require('../../connection/durations');
 const { snapshotGroup } = require('../../connection/encode');
 const { forgetAtExit } = require('../../connection/exit');
 const { FAILURES } = require('../../connection/native/shared');
-const { commandError } = require('../../connection/replies/failures');
+const { commandError, unsentError } = require('../../connection/replies/failures');
 const { updateReference } = require('../../connection/sweeper');
 const { deadlinesOf } = require('../../options/deadlines');
 
@@ -60,6 +60,9 @@ const { deadlinesOf } = require('../../options/deadlines');
 /** A request fails with one of these codes when no connection could be made for it. */
 const CONNECT_FAILURES = new Set(['ERR_REDIS_AUTH', 'ERR_REDIS_MAX_RETRIES']);
 
+/** The addon has no notice for a change in the kind of an outage, so the kind is read at this interval. */
+const OUTAGE_POLL_MS = 100;
+
 /**
  * An additional connection of a client, used while a blocking command occupies the main one. It finds its
  * node and follows a failover by itself. If it cannot connect while the main connection works, its requests
@@ -93,8 +96,13 @@ class AuxConnection extends Connection {
   #limit;
   /** The main connection has not replied since that time limit began. */
   #isMainSilent = false;
-  /** The connection opens when the earlier commands of the main connection have their replies. */
-  #isOpeningPostponed = false;
+  /**
+   * Is set while earlier commands of the main connection lack their replies. Nothing is sent until then.
+   * @type {Promise<unknown> | undefined}
+   */
+  #earlier;
+  /** @type {NodeJS.Timeout | undefined} */
+  #outageTimer;
 
   /**
    * @param {AuxOwner} owner
@@ -127,7 +135,7 @@ class AuxConnection extends Connection {
   /**
    * The state decides where requests go.
    *
-   * `new`: they are held in JavaScript until the connection is ready.
+   * `new`: they are held in JavaScript until the connection is ready, and earlier commands have their replies.
    *
    * `open`, `closed`: they go to the addon.
    *
@@ -144,10 +152,14 @@ class AuxConnection extends Connection {
     return this.#node;
   }
 
+  get #isUsable() {
+    return this.#state === 'new' || this.#state === 'open';
+  }
+
   /** The connection has not failed, and has the client's current database. */
   get isReusable() {
-    const isUsable = ['new', 'open'].includes(this.#state) && this.#failures === 0;
-    return isUsable && !this.#hasSelected && this.#database === this.#owner.database();
+    const isHealthy = this.#isUsable && this.#failures === 0;
+    return isHealthy && !this.#hasSelected && this.#database === this.#owner.database();
   }
 
   /** @override */
@@ -166,10 +178,15 @@ class AuxConnection extends Connection {
    * @param {Promise<unknown>} earlier resolves when those have their replies
    */
   openAfter(earlier) {
-    this.#isOpeningPostponed = true;
+    this.#earlier = earlier;
+    this.#state = 'new';
     earlier.then(() => {
-      this.#isOpeningPostponed = false;
-      if (this.#state !== 'closed') this.open();
+      if (this.#earlier !== earlier) return;
+      this.#earlier = undefined;
+      clearInterval(this.#outageTimer);
+      if (!this.#isUsable) return;
+      if (this.#node === '') this.open();
+      else this.#submitHeld('open');
     });
   }
 
@@ -246,7 +263,7 @@ class AuxConnection extends Connection {
     };
     pending.request = request;
 
-    if (state === 'open' || state === 'closed') return super.submit(pending, group);
+    if (state === 'open' || state === 'closed') return this.#submitToAddon(request);
     this.#held.add(request);
     if (state === 'failed') return this.moveRequestsToMain();
 
@@ -255,6 +272,33 @@ class AuxConnection extends Connection {
     // The addon cannot enforce the deadline of a request that it does not have, so a timer does.
     const limit = Math.min(Math.max(1, this.#timeLeft(request)), MAX_TIMER_MS);
     request.timer = setTimeout(() => this.#expire(request), limit).unref();
+  }
+
+  /** @param {Request} request */
+  #submitToAddon(request) {
+    const { pending, group } = request;
+    // SELECT must not pass a delayed request, which would then run in another database.
+    if (group.flags & SELECT) for (const one of this.#takeRequests()) super.submit(one.pending, one.group);
+
+    const isDelayed = group.flags & DELAYED && this.#state === 'open';
+    if (isDelayed && !this.#owner.isConnected() && !this.native.health().node) this.#holdDelayed(request);
+    else super.submit(pending, group);
+  }
+
+  /**
+   * Holds the request of a call that has already waited, until this connection is ready. The call and the outage may be
+   * older than this connection, so only the main one can tell when the time is up. A PING waits there in its place.
+   * @param {Request} request
+   */
+  #holdDelayed(request) {
+    const { pending, group } = request;
+    this.#held.add(request);
+    updateReference(this);
+
+    const ping = this.#owner.main().waitForPending(group.timeout, group.flags & (DELAYED | USER_TIMEOUT));
+    ping.catch((error) => {
+      if (this.#held.delete(request)) this.fail(pending, unsentError(error, pending.name));
+    });
   }
 
   /**
@@ -269,10 +313,14 @@ class AuxConnection extends Connection {
 
   /** @param {Request} request a held request that has reached its deadline */
   #expire(request) {
-    if (this.#blockingReply && this.#owner.isConnected() && !this.#isMainSilent) return this.fallBackToMain();
+    const isMainReplying = this.#owner.isConnected() && !this.#isMainSilent && !this.#earlier;
+    if (this.#blockingReply && isMainReplying) return this.fallBackToMain();
+
     this.#held.delete(request);
     this.metrics.expiredBeforeAddon();
-    const cause = 'a blocking command occupies the connection, and a second connection could not be opened';
+    const cause = this.#earlier
+      ? 'earlier commands still wait for their replies'
+      : 'a blocking command occupies the connection, and a second connection could not be opened';
     this.fail(request.pending, commandError(FAILURES.DEADLINE, cause, request.pending.name));
   }
 
@@ -300,12 +348,16 @@ class AuxConnection extends Connection {
 
   /** Lets requests wait in the addon, because the main connection is lost or has failed to connect. */
   onMainLost() {
+    // A connection that is already open would send its requests before the earlier ones are retried.
+    if (this.#earlier && this.#node !== '') return this.fallBackToMain();
     if (this.#state === 'new') this.#submitHeld('open');
-    if (!this.#isOpeningPostponed || this.#state !== 'open') return;
+    if (!this.#earlier || this.#state !== 'open') return;
 
     // This connection must not connect before the main one, whose place it could take at `maxclients`.
     this.superviseRequests();
-    this.native.adoptOutageOf(this.#owner.main().native);
+    const adoptOutage = () => this.native.adoptOutageOf(this.#owner.main().native);
+    adoptOutage();
+    this.#outageTimer ??= setInterval(adoptOutage, OUTAGE_POLL_MS).unref();
   }
 
   /**
@@ -314,7 +366,7 @@ class AuxConnection extends Connection {
    */
   #submitHeld(state) {
     this.#state = state;
-    for (const one of this.#takeRequests()) super.submit(one.pending, one.group);
+    for (const one of this.#takeRequests()) this.#submitToAddon(one);
   }
 
   /**
@@ -384,6 +436,7 @@ class AuxConnection extends Connection {
 
   /** @override */
   close() {
+    clearInterval(this.#outageTimer);
     if (this.#state === 'closed' || this.#state === 'failed') return;
     this.#submitHeld('closed');
     super.close();
@@ -399,7 +452,7 @@ class AuxConnection extends Connection {
       this.#node = notice.message;
       this.#failures = 0;
       this.#listener.onReady();
-      if (state === 'new') this.#submitHeld('open');
+      if (this.#isUsable && !this.#earlier) this.#submitHeld('open');
     } else if (kind === 'ended' && state === 'failing') {
       this.#state = 'failed';
       this.#node = this.#owner.node();

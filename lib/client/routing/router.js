@@ -24,8 +24,8 @@ const { AuxPool } = require('./aux-pool');
  * The state from a blocking command on the main connection until other commands have returned to it.
  * @typedef {object} Redirect
  * @property {CommandSink} sink
- * @property {Promise<unknown> | undefined} earlier settles when the commands before the blocking one have their
- *   replies
+ * @property {Promise<unknown> | undefined} earlier is set while commands before the blocking one lack their replies,
+ *   and resolves when they have them
  * @property {boolean} isBlocked the blocking command has not ended
  * @property {AuxConnection | undefined} aux
  */
@@ -167,7 +167,11 @@ class Router {
     const { active } = this;
     // `reset()` may replace the pool before the reply arrives.
     const pool = this.#pool;
-    const aux = pool.acquire(database);
+    // Pending requests of the active connection already follow the commands before a blocking one.
+    const aux = this.#acquireAfter(
+      active?.hasPendingRequests ? undefined : this.#redirect?.earlier,
+      database
+    );
 
     try {
       const flags = limit === undefined ? 0 : USER_TIMEOUT;
@@ -258,6 +262,20 @@ class Router {
     this.#isClosed = false;
   }
 
+  /**
+   * @param {Promise<unknown> | undefined} earlier
+   * @param {number} database
+   * @returns {AuxConnection} a connection for one command, which sends nothing until that promise has resolved
+   */
+  #acquireAfter(earlier, database) {
+    const canReuse = this.#pool.hasIdleConnection && database === this.database && this.#owner.isConnected();
+    if (earlier === undefined || !canReuse) return this.#pool.acquire(database, earlier);
+
+    const aux = this.#pool.acquire(database);
+    aux.openAfter(earlier);
+    return aux;
+  }
+
   #canBlockMain() {
     if (this.#redirect !== undefined) this.#tryEnd(this.#redirect);
     return (
@@ -290,6 +308,10 @@ class Router {
     const redirect = { sink, earlier, isBlocked: true, aux: undefined };
     this.#redirect = redirect;
     this.#owner.onSinkChange();
+
+    earlier?.then(() => {
+      redirect.earlier = undefined;
+    });
 
     const unblock = () => {
       redirect.isBlocked = false;

@@ -53,4 +53,15 @@ function commandError(index, cause, command, replies) {
   return Object.defineProperty(error, 'reply', { value: replies.at(-1), writable: true });
 }
 
-module.exports = { commandError };
+/**
+ * @param {{code: string, message: string}} error of a request that has waited in the place of another command
+ * @param {string} command
+ * @returns {CommandError} an error with the same cause for that command, which was not sent
+ */
+function unsentError({ code, message }, command) {
+  const Type = TYPES[code] ?? CommandError;
+  const ownMessage = message.replace(/^[A-Z]+ [a-z ]+:/, `${command.toUpperCase()} was not sent:`);
+  return new Type(ownMessage, code, 'no', command);
+}
+
+module.exports = { commandError, unsentError };
