@@ -32,6 +32,7 @@ const { MAX_TIMER_MS, MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require(
 const { conflictReplies } = require('./conflict-replies');
 const { ExecResults } = require('./exec-results');
 const { UnattributedUnwatches } = require('./unattributed-unwatches');
+const { UnclaimedKeys } = require('./unclaimed-keys');
 const { UncountedWatches } = require('./uncounted-watches');
 const { WatchClock } = require('./watch-clock');
 const { WatchedKey } = require('./watched-key');
@@ -127,6 +128,7 @@ class Watches {
   #unresolved = 0;
   #uncounted = new UncountedWatches();
   #unwatches = new UnattributedUnwatches();
+  #unclaimed = new UnclaimedKeys();
   #results = new ExecResults();
   #clock = new WatchClock();
   /**
@@ -220,9 +222,11 @@ class Watches {
   #addWatch(keys) {
     const names = keys.map(bytesOf);
     const keyGroup = names.join();
+    if (!this.isActive) this.#unclaimed.restart();
     return names.map((name, i) => {
       const entry = this.#keys.get(name) ?? this.#createEntry(name, keys[i]);
       entry.addWatch(keyGroup, names.length, this.#unresolved > 1);
+      this.#unclaimed.onWatch(entry);
       return entry;
     });
   }
@@ -284,7 +288,7 @@ class Watches {
 
     const own = this.#keysOfUnwatch();
     for (const entry of own) entry.releaseWatch();
-    if (own.length === 0) this.#unwatches.add();
+    if (own.length === 0) this.#addUnattributedUnwatch();
     this.#forgetAbandoned();
     this.#openSince = undefined;
     this.#serverWatch = undefined;
@@ -292,6 +296,13 @@ class Watches {
     if (check) this.#restoreAfter(check);
     else this.#rewatch().isWatched.then((isWatched) => isWatched || this.lose());
     return reply;
+  }
+
+  #addUnattributedUnwatch() {
+    this.#unwatches.add();
+    if (this.#openSince === undefined) return;
+    this.#unclaimed.endRound(this.#keys.values());
+    this.#uncounted.expire(this.#clock.now());
   }
 
   /** A single caller may watch several keys, too, and expects UNWATCH to forget their changes. */
@@ -324,7 +335,8 @@ class Watches {
    */
   execute(transaction) {
     const { commands, flags, deadline, isHelper } = transaction;
-    const mayBeWatched = this.#openSince !== undefined || !this.#uncounted.isEmpty;
+    const mayBeWatched =
+      this.#openSince !== undefined || !this.#uncounted.isEmpty || !this.#unclaimed.isEmpty;
     if (!this.#serverWatch && !this.isActive && (isHelper || !mayBeWatched))
       return this.#sink().requestGroup({ name: 'exec', commands, flags, timeout: deadline });
 
@@ -334,6 +346,9 @@ class Watches {
     if (isHelper) return this.#sendPlain(transaction, used);
 
     for (const name of names) if (!this.#keys.has(name) && this.#uncounted.take(name)) this.#openSince = -1;
+    for (const name of this.#unclaimed.claim(names, this.#clock.now()))
+      if (!this.#keys.has(name)) this.#openSince = -1;
+
     const isConditional = used.length > 0 || this.#openSince !== undefined;
     const replies = isConditional
       ? this.#sendConditional(transaction, used)
@@ -350,6 +365,7 @@ class Watches {
       if (entry.maybeConsumed && !entry.invalidated && entry.lastWatchTime < oldest) entry.forget();
 
     this.#uncounted.expire(now);
+    this.#unclaimed.expire(oldest);
   }
 
   /**
