@@ -5,7 +5,9 @@
 
 const fs = require('node:fs');
 
-const LIMIT_BYTES = 2 ** 20;
+const MIB = 2 ** 20;
+const PIPE_TIMEOUT_MS = 3000;
+const PIPE_POLL_MS = 1;
 
 /** @param {string} file */
 const oversizedText = (file) => `${file} is larger than 1 MiB, which is the limit for a file with settings`;
@@ -19,19 +21,53 @@ class OversizedFileError extends Error {
   }
 }
 
+class PipeTimeoutError extends Error {
+  /** @param {string} file */
+  constructor(file) {
+    const reason = `is a named pipe that no program has written and closed within ${PIPE_TIMEOUT_MS / 1000} s`;
+    super(`${file} ${reason}. Start the program that writes it, or use a regular file.`);
+    this.file = file;
+    this.reason = reason;
+  }
+}
+
 /**
- * @param {string} file
- * @returns {Buffer} throws an `OversizedFileError` above the limit
+ * @param {number} descriptor of a pipe
+ * @param {Buffer} bytes
+ * @param {number} offset the number of bytes that have been read
+ * @returns {number | undefined} the number of new bytes, or undefined if the writer is not ready
  */
-function readSettingsFile(file) {
-  // The size of a device or a pipe is unknown, and opening a pipe would wait for a writer.
+function readPipe(descriptor, bytes, offset) {
+  try {
+    const count = fs.readSync(descriptor, bytes, { offset });
+    // A pipe that has no writer yet looks like an empty file.
+    return offset + count === 0 ? undefined : count;
+  } catch (error) {
+    if (/** @type {NodeJS.ErrnoException} */ (error).code === 'EAGAIN') return undefined;
+    throw error;
+  }
+}
+
+/**
+ * @param {string} file may be a named pipe, as secret managers provide
+ * @param {number} [limitMiB]
+ * @returns {Buffer} throws an `OversizedFileError` above the limit, and a `PipeTimeoutError`
+ */
+function readSettingsFile(file, limitMiB = 1) {
+  // The size of a device or a pipe is unknown, and opening a pipe would wait for a writer without a time limit.
   const descriptor = fs.openSync(file, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK);
   try {
-    const bytes = Buffer.allocUnsafe(LIMIT_BYTES + 1);
-    for (let length = 0; length <= LIMIT_BYTES; ) {
-      const count = fs.readSync(descriptor, bytes, length, bytes.length - length, null);
-      if (count === 0) return Buffer.from(bytes.subarray(0, length));
-      length += count;
+    const isPipe = fs.fstatSync(descriptor).isFIFO();
+    const deadline = performance.now() + PIPE_TIMEOUT_MS;
+    const bytes = Buffer.allocUnsafe(limitMiB * MIB + 1);
+
+    for (let offset = 0; offset < bytes.length; ) {
+      const count = isPipe ? readPipe(descriptor, bytes, offset) : fs.readSync(descriptor, bytes, { offset });
+      if (count === 0) return Buffer.from(bytes.subarray(0, offset));
+
+      if (count !== undefined) offset += count;
+      else if (performance.now() > deadline) throw new PipeTimeoutError(file);
+      else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PIPE_POLL_MS);
     }
     throw new OversizedFileError(file);
   } finally {
@@ -39,4 +75,4 @@ function readSettingsFile(file) {
   }
 }
 
-module.exports = { OVERSIZED_ADVICE, OversizedFileError, oversizedText, readSettingsFile };
+module.exports = { OVERSIZED_ADVICE, OversizedFileError, PipeTimeoutError, oversizedText, readSettingsFile };
