@@ -1,7 +1,7 @@
 'use strict';
 
-const fs = require('node:fs');
 const { ConfigurationError, looksLikeKeyMaterial, maskedPath } = require('./configuration-error');
+const { fileAccess } = require('./file-access');
 
 /**
  * @param {string} source the variable or the option that names the file
@@ -11,7 +11,7 @@ const { ConfigurationError, looksLikeKeyMaterial, maskedPath } = require('./conf
  */
 function readPemFile(source, file, kind) {
   try {
-    return fs.readFileSync(file);
+    return fileAccess.read(file);
   } catch (cause) {
     // The variable or option may hold a key instead of a path. The file system's error would quote it, so it
     // is left out.

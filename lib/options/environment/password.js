@@ -1,7 +1,7 @@
 'use strict';
 
-const fs = require('node:fs');
 const { ConfigurationError, maskedPath } = require('../configuration-error');
+const { fileAccess } = require('../file-access');
 const { word } = require('./read');
 
 /** @type {WeakSet<Function>} */
@@ -50,7 +50,7 @@ function readPasswordFile(source, file) {
     );
   let content;
   try {
-    content = fs.readFileSync(file);
+    content = fileAccess.read(file);
   } catch (error) {
     throw invalidFile(`cannot be read (${/** @type {NodeJS.ErrnoException} */ (error).code})`);
   }

@@ -1,7 +1,7 @@
 'use strict';
 
-const fs = require('node:fs');
 const { ConfigurationError, looksLikeKeyMaterial, maskedPath } = require('../configuration-error');
+const { fileAccess } = require('../file-access');
 const { readPemFile } = require('../pem-file');
 const { readFlag, omitUndefined, quoteMasked, text, word } = require('./read');
 
@@ -23,7 +23,7 @@ const PRIVATE_KEY = { name: 'a PEM private key', mark: /-----BEGIN [A-Z0-9 ]*PRI
 function readPath(env, variable) {
   const raw = env[variable]?.trim();
   // `word` would take a # in a path for the start of a comment. So a path that exists is used as it is.
-  if (raw && fs.existsSync(raw)) return raw;
+  if (raw && fileAccess.exists(raw)) return raw;
   return word(env, variable)?.replace(/^file:\/\//, '');
 }
 
@@ -84,7 +84,7 @@ function readCertificates(env) {
     key: readPem(KEY_FILE, key, PRIVATE_KEY),
     cert: readPem(CERT_FILE, cert, CERTIFICATE),
     // The paths let the addon load renewed certificates.
-    files: Object.keys(files).length > 0 ? files : undefined,
+    files: fileAccess.isDirect && Object.keys(files).length > 0 ? files : undefined,
     servername: word(env, SERVER_NAME)
   });
 }
@@ -95,7 +95,7 @@ function readCertificates(env) {
  * @param {{ mark: RegExp }} kind
  */
 const fileContains = (variable, file, { mark }) =>
-  (fs.existsSync(file) || looksLikeKeyMaterial(file)) &&
+  (fileAccess.exists(file) || looksLikeKeyMaterial(file)) &&
   mark.test(asciiText(readPemFile(variable, file, 'variable')));
 
 /**
