@@ -21,6 +21,7 @@ const FINDINGS = {
   'apps-user': { topic: 'configuration' },
   configuration: { topic: 'configuration' },
   'file-too-large': { topic: 'configuration' },
+  'file-unreadable': { topic: 'configuration' },
   'invalid-variable': { topic: 'configuration' },
   'nothing-configured': { topic: 'configuration' },
   'pm2-list-outdated': { topic: 'configuration' },

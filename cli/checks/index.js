@@ -7,7 +7,13 @@ const { checkAppLibrary } = require('./app-library');
 const { checkClientAuth } = require('./client-auth');
 const { checkConfiguration } = require('./configuration');
 const { checkFixedAddressClients } = require('./fixed-address-clients');
-const { checkFileSizes, checkPm2, checkRejections, withBlindSpots } = require('./local-apps');
+const {
+  checkFileAccess,
+  checkFileSizes,
+  checkPm2,
+  checkRejections,
+  withBlindSpots
+} = require('./local-apps');
 const { checkMemory } = require('./memory');
 const { withMigration } = require('./migration');
 const { withMissingMaster } = require('./missing-master');
@@ -35,6 +41,7 @@ function runChecks(facts, planned) {
     ...checkConfiguration(facts),
     ...checkAppLibrary(facts),
     ...checkFileSizes(facts),
+    ...checkFileAccess(facts),
     ...checkPm2(facts),
     ...checkRejections(facts),
     ...checkSentinels(facts, failover.hasLeader),

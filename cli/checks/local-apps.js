@@ -58,6 +58,20 @@ const checkFileSizes = ({ oversizedFiles = [] }) =>
   );
 
 /**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
+const checkFileAccess = ({ unreadableFiles = [] }) =>
+  unreadableFiles.map(({ file, pid, problem }) =>
+    advisory(
+      'file-unreadable',
+      `doctor cannot read ${file}${pid ? ` with the permissions of process ${pid}` : ''} (${problem})`,
+      "Make it a regular file that the process may read. To pass an app's settings directly, " +
+        "run doctor without --pid, and with the app's variables in its environment."
+    )
+  );
+
+/**
  * If doctor could not see everything that the app sees, a failure may not apply to the app, and becomes a warning.
  * @param {Facts} facts
  * @param {Finding[]} findings
@@ -76,4 +90,4 @@ function withBlindSpots({ app }, findings) {
   ];
 }
 
-module.exports = { checkFileSizes, checkPm2, checkRejections, withBlindSpots };
+module.exports = { checkFileAccess, checkFileSizes, checkPm2, checkRejections, withBlindSpots };

@@ -327,6 +327,8 @@ export interface Facts {
   outdatedPm2Apps?: OutdatedPm2App[];
   /** Files with settings that doctor has not read, because they are too large. */
   oversizedFiles?: string[];
+  /** The other files that doctor has skipped. `pid` is the process that names the file. */
+  unreadableFiles?: { file: string; problem: string; pid?: number }[];
   configuration: ConfigurationFacts;
   client?: ClientFacts;
   sentinels: SentinelFacts[];
