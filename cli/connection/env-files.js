@@ -2,6 +2,8 @@
 
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
+const os = require('node:os');
+const path = require('node:path');
 const util = require('node:util');
 const { normalizeNames } = require('../../lib/options/environment/read');
 const { readSettingsFile } = require('../shared/settings-file');
@@ -12,17 +14,28 @@ const APP_ENV = 'app.env';
 const CREDENTIALS = /^JAMBONES_REDIS_SENTINEL_(?:SERVER_)?(?:USERNAME|PASSWORD(?:_FILE)?)$/;
 
 /**
- * Parses a file as `node --env-file` does.
- * @param {string} file
+ * Parses a text as `node --env-file` does.
+ * @param {string} text
  * @returns {Record<string, string>}
  */
-function readEnvFile(file) {
-  const text = readSettingsFile(file).toString();
+function parseEnv(text) {
   if (util.parseEnv) return /** @type {Record<string, string>} */ (util.parseEnv(text));
+  if (text === '') return {};
+
   // Node.js before 20.12 has the parser only as an option. NODE_OPTIONS is set so that the file cannot load code.
-  const args = [`--env-file=${file}`, '-p', 'JSON.stringify(process.env)'];
-  return JSON.parse(execFileSync(process.execPath, args, { env: { NODE_OPTIONS: '' }, encoding: 'utf8' }));
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'redis-native-'));
+  try {
+    const file = path.join(folder, 'env');
+    fs.writeFileSync(file, text);
+    const args = [`--env-file=${file}`, '-p', 'JSON.stringify(process.env)'];
+    return JSON.parse(execFileSync(process.execPath, args, { env: { NODE_OPTIONS: '' }, encoding: 'utf8' }));
+  } finally {
+    fs.rmSync(folder, { recursive: true });
+  }
 }
+
+/** @param {string} file */
+const readEnvFile = (file) => parseEnv(readSettingsFile(file).toString());
 
 /**
  * Replaces the credentials in an environment with those of app.env in the current folder.
@@ -43,4 +56,4 @@ function withAppCredentials(env) {
   ]);
 }
 
-module.exports = { readEnvFile, withAppCredentials };
+module.exports = { parseEnv, readEnvFile, withAppCredentials };

@@ -8,7 +8,7 @@ const { collect } = require('../facts');
 const { tryCommandsOf } = require('../facts/command-test');
 const { readConfiguration } = require('../connection/configuration');
 const { dial, nodeAccess } = require('../connection/dial');
-const { readOrSkip } = require('./oversized-files');
+const { readOrSkip } = require('./skipped-files');
 
 /** These names come from the templates in docs/operations. */
 const OPERATOR = 'operator';
@@ -38,9 +38,9 @@ async function askAcl(master, options) {
  * Like `collect`, but tests the apps' user even if the environment has the operator's credentials.
  * @type {typeof collect}
  */
-async function collectForApps(env, tell, pid) {
+async function collectForApps(env, tell) {
   const given = readConfiguration(env).options;
-  if (pid || !given?.sentinels || given.username !== OPERATOR) return collect(env, tell, pid);
+  if (!given?.sentinels || given.username !== OPERATOR) return collect(env, tell);
   const ofApps = readOrSkip(() => withAppCredentials(env));
   const { facts, options } = await collect(ofApps ?? env, tell, undefined, given);
   const master = facts.nodes.find(({ role }) => role === 'master');

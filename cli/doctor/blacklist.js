@@ -7,8 +7,9 @@ const { fromText, toText } = require('../shared/address');
 const { ask, dial } = require('../connection/dial');
 const { addressOf, parseInfo, replicasListedIn } = require('../connection/replies');
 const { commandLineOf, environmentOf } = require('../shared/processes');
-const { optionValue, readText } = require('./program-settings');
-const { locate } = require('./running-app/file-system');
+const { readFileAs } = require('./process-files');
+const { optionValue } = require('./program-settings');
+const { textOrSkip } = require('./skipped-files');
 
 /** @typedef {import('../shared/types').Address} Address */
 
@@ -26,13 +27,13 @@ const DEFAULT_PORT = 6379;
 
 /**
  * @param {string} pid of drachtio
- * @returns {Blacklist | undefined} undefined if it names no server
+ * @returns {Promise<Blacklist | undefined>} undefined if it names no server
  */
-function blacklistOf(pid) {
+async function blacklistOf(pid) {
   const env = environmentOf(pid);
   const args = commandLineOf(pid);
   const file = optionValue(args, '-f') ?? optionValue(args, '--file') ?? env.DRACHTIO_CONFIG_FILE_PATH;
-  const xml = readText(locate(pid, file ?? CONFIG_FILE)).replace(/<!--.*?-->/gs, '');
+  const xml = textOrSkip(await readFileAs(pid, file ?? CONFIG_FILE)).replace(/<!--.*?-->/gs, '');
 
   const given = (/** @type {string} */ name) =>
     optionValue(args, `--blacklist-redis-${name}`) ?? env[`DRACHTIO_BLACKLIST_REDIS_${name.toUpperCase()}`];

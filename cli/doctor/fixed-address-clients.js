@@ -16,8 +16,9 @@ const {
 } = require('../shared/processes');
 const { roleIn } = require('../connection/replies');
 const { blacklistOf, tryBlacklist } = require('./blacklist');
+const { readFileAs } = require('./process-files');
 const { optionValue, readText } = require('./program-settings');
-const { locate } = require('./running-app/file-system');
+const { noteIfSkipped } = require('./skipped-files');
 
 /** @typedef {import('../shared/types').Address} Address */
 /** @typedef {import('../facts/types').Facts} Facts */
@@ -55,20 +56,36 @@ const resolved = async ({ host, port }) => (await addressesOf(host)).map((ip) =>
 
 /**
  * @param {string[]} pids
- * @param {Facts} facts
- * @returns {Address[]} the addresses of the local HAProxy configurations that follow this deployment's Sentinels
+ * @returns {Promise<string[]>} the configurations of the installed proxy, and of each HAProxy among the processes
  */
-function proxyAddresses(pids, { sentinels, nodes }) {
-  const running = pids.filter((pid) => commandNameOf(pid) === 'haproxy');
-  const files = running.map((pid) => locate(pid, optionValue(commandLineOf(pid), '-f') ?? PROXY_CONFIG));
+async function proxyConfigurations(pids) {
+  const running = pids.filter((pid) => commandNameOf(pid) === 'haproxy' && isInspectable(pid));
+  const results = await Promise.all(
+    running.map((pid) => readFileAs(pid, optionValue(commandLineOf(pid), '-f') ?? PROXY_CONFIG))
+  );
 
+  const installed = readText(PROXY_CONFIG);
+  const wasRead = (/** @type {string} */ file) =>
+    (file === PROXY_CONFIG && installed) || results.some((one) => one.file === file && one.content);
+  // A worker has given up the permissions with which its master reads the file. HAProxy also accepts a folder.
+  for (const result of results)
+    if (!wasRead(result.file) && result.problem !== 'EISDIR') noteIfSkipped(result);
+  return [...new Set([installed, ...results.map(({ content }) => content?.toString() ?? '')])];
+}
+
+/**
+ * @param {string[]} pids
+ * @param {Facts} facts
+ * @returns {Promise<Address[]>} the addresses of the local HAProxy configurations that follow this deployment's Sentinels
+ */
+async function proxyAddresses(pids, { sentinels, nodes }) {
   // The proxy uses the TLS ports, while the apps may still use plain text.
   const examined = [...sentinels, ...nodes].flatMap(({ address }) => {
     const { host, port } = fromText(address);
     return [`${host.replace('localhost', '127.0.0.1')}:${port}`, `${host}:${port + TLS_ABOVE}`];
   });
 
-  return [...new Set([PROXY_CONFIG, ...files])].map(readText).flatMap((config) => {
+  return (await proxyConfigurations(pids)).flatMap((config) => {
     const servers = [...config.matchAll(/^\s*server \S+ (\S+)/gm)].map(([, address]) =>
       address.replace(/[[\]]/g, '')
     );
@@ -110,12 +127,12 @@ const localProcesses = () => processIds().filter((pid) => !isInspectable(pid) ||
 
 /**
  * @param {Facts} facts
- * @returns {boolean} whether the examined variables name the proxy instead of a standalone Redis
+ * @returns {Promise<boolean>} whether the examined variables name the proxy instead of a standalone Redis
  */
-function isProxyExamined(facts) {
+async function isProxyExamined(facts) {
   const { node } = facts.configuration;
   if (!node || !isLoopback(node.host)) return false;
-  return proxyAddresses(localProcesses(), facts).some(({ port }) => port === node.port);
+  return (await proxyAddresses(localProcesses(), facts)).some(({ port }) => port === node.port);
 }
 
 /**
@@ -137,7 +154,7 @@ async function findFixedAddressClients(facts, options) {
     for (const key of (await Promise.all(ports.map((one) => resolved({ host, port: one })))).flat())
       routes.set(key, { route: 'direct', address });
   }
-  for (const proxy of proxyAddresses(pids, facts))
+  for (const proxy of await proxyAddresses(pids, facts))
     for (const key of await resolved(proxy)) routes.set(key, { route: 'proxy', address: toText(proxy) });
 
   const hasProxyProcess = pids.some((pid) => commandNameOf(pid) === 'haproxy');
@@ -146,7 +163,7 @@ async function findFixedAddressClients(facts, options) {
 
   for (const pid of candidates) {
     const program = commandNameOf(pid);
-    const blacklist = program === 'drachtio' && isInspectable(pid) ? blacklistOf(pid) : undefined;
+    const blacklist = program === 'drachtio' && isInspectable(pid) ? await blacklistOf(pid) : undefined;
     const { runId, problem: blacklistProblem } = blacklist ? await tryBlacklist(blacklist) : {};
     const lacksBlacklistKey = blacklist?.key === '';
     const client = { program, pid: Number(pid), blacklistProblem, lacksBlacklistKey };

@@ -8,11 +8,10 @@ const { collect } = require('../facts');
 const { collectForApps } = require('./app-user');
 const { exitCode, runChecks, verdict } = require('../checks');
 const { findFixedAddressClients, isProxyExamined } = require('./fixed-address-clients');
-const { oversizedFiles } = require('./oversized-files');
 const { findOutdatedPm2Apps } = require('./pm2');
 const { adoptProcessEnv, inspectApp } = require('./running-app');
-const { compareWithApp } = require('./running-app/blind-spots');
-const { effectOfRejection } = require('./running-app/unhandled-rejections');
+const { collectForProcess } = require('./running-app/collect');
+const { takeSkippedFiles } = require('./skipped-files');
 const { toText } = require('./report');
 const { withoutInternalFields } = require('./report/json');
 
@@ -53,12 +52,13 @@ const OPTIONS = /** @type {const} */ ({
  * @param {(step: string) => void} [onProgress]
  */
 async function examine({ failover }, app, onProgress) {
-  const { facts, options } = await (failover ? collect : collectForApps)(process.env, onProgress, app?.pid);
-  if (app) facts.app = { ...(await compareWithApp(app, facts, options)), ...effectOfRejection(app) };
-  facts.configuration.isProxy = isProxyExamined(facts);
+  const { facts, options } = app
+    ? await collectForProcess(app, onProgress)
+    : await (failover ? collect : collectForApps)(process.env, onProgress);
+  facts.configuration.isProxy = await isProxyExamined(facts);
   facts.fixedAddressClients = await findFixedAddressClients(facts, options);
-  facts.outdatedPm2Apps = await findOutdatedPm2Apps(facts, app?.pid);
-  facts.oversizedFiles = oversizedFiles();
+  facts.outdatedPm2Apps = await findOutdatedPm2Apps(facts, app?.hasEnded() ? undefined : app?.pid);
+  Object.assign(facts, takeSkippedFiles());
   const findings = runChecks(facts, failover ? {} : undefined);
   return { facts, options, findings, verdict: verdict(facts, findings), exitCode: exitCode(findings) };
 }
@@ -93,7 +93,7 @@ async function run(flags, positionals) {
 
   if (failover) return require('./failover').run(report, flags);
   show(report, flags);
-  if (watch && report.options) return require('./watch').run(report, () => examine(flags, app));
+  if (watch && report.options) return require('./watch').run(report, () => examine(flags, app), app);
   return report.exitCode;
 }
 

@@ -13,6 +13,7 @@ const {
   variablesOf
 } = require('./running-app/pm2-process');
 const { connectionVariables, differingNames, envFilesIn } = require('./running-app/settings');
+const { noteIfSkipped } = require('./skipped-files');
 
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('../facts/types').OutdatedPm2App} OutdatedPm2App */
@@ -54,17 +55,19 @@ async function findOutdatedPm2Apps(facts, pid) {
     .filter(isStartedByPm2)
     .map(async (id) => {
       const env = variablesOf(id);
-      const { file, entry } = savedEntryOf(id);
-      if (!entry) return;
+      const { list, entry } = await savedEntryOf(id);
 
       // pm2 applies `env` on top of the entry when it starts the app.
-      const saved = comparable({ ...entry, ...entry.env }, nodeArgsIn(entry));
+      const saved = comparable({ ...entry, ...entry?.env }, nodeArgsIn(entry));
       const isInDeployment = [connectionVariables(env), saved].some((one) => usesDeployment(one, facts));
       const isExamined = examinedPidFile && env.pm_pid_path === examinedPidFile;
       if (!isExamined && !(isInDeployment && sharesNamespace(id, 'net'))) return;
 
+      noteIfSkipped(list);
+      if (!entry) return;
+
       const variables = differingNames(comparable(env, await pm2NodeArgsOf(id)), saved).sort();
-      return variables.length > 0 ? { name: env.name, file, variables } : undefined;
+      return variables.length > 0 ? { name: env.name, file: list.file, variables } : undefined;
     });
 
   for (const app of await Promise.all(compared)) if (app) outdated.set(`${app.file} ${app.name}`, app);

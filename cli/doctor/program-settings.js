@@ -3,9 +3,9 @@
 // Reads the options and the configuration files of other programs on this machine.
 
 const { readSettingsFile } = require('../shared/settings-file');
-const { readOrSkip } = require('./oversized-files');
+const { readOrSkip } = require('./skipped-files');
 
-/** @param {string} file */
+/** @param {string} file a fixed path, never one that a process names */
 const readText = (file) => readOrSkip(() => readSettingsFile(file).toString()) ?? '';
 
 /**

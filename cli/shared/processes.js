@@ -90,7 +90,17 @@ function startTimeOf(pid) {
 
 /**
  * @param {string} pid
- * @param {'net' | 'mnt'} kind
+ * @returns {() => boolean} tells whether that process has ended, even if another one has its id by then
+ */
+function endOf(pid) {
+  const startedAt = statOf(pid)[19];
+  // A process loses its program as soon as it begins to exit, and long before its parent may collect it.
+  return () => readProcLink(`${pid}/exe`) === '' || statOf(pid)[19] !== startedAt;
+}
+
+/**
+ * @param {string} pid
+ * @param {'net' | 'mnt' | 'user'} kind
  * @returns {boolean} whether the process is in the same namespace as this one
  */
 const sharesNamespace = (pid, kind) => readProcLink(`${pid}/ns/${kind}`) === readProcLink(`self/ns/${kind}`);
@@ -99,6 +109,7 @@ module.exports = {
   childrenAmong,
   commandLineOf,
   commandNameOf,
+  endOf,
   environmentOf,
   ifReadable,
   openFilesOf,

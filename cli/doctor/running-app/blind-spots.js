@@ -6,11 +6,13 @@ const fs = require('node:fs');
 const { isIP } = require('node:net');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { fromText, toText, translated } = require('../../shared/address');
-const { readEnvFile } = require('../../connection/env-files');
+const { serversIn } = require('../../connection/configuration');
+const { parseEnv } = require('../../connection/env-files');
 const { addressMatcher, connectionsOfProcess, isUsualRedisPort } = require('../../connection/local-sockets');
 const { childrenAmong, ifReadable, processIds, sharesNamespace } = require('../../shared/processes');
-const { readOrSkip } = require('../oversized-files');
-const { locate } = require('./file-system');
+const { LARGE_FILE_MIB, isMissing, readFileAs, readFilesAs } = require('../process-files');
+const { textOrSkip } = require('../skipped-files');
+const { unreadableAmong } = require('./credential-files');
 const { hasAddon } = require('./find-app');
 const { connectionVariables } = require('./settings');
 const { trySwap } = require('./swap-trial');
@@ -57,11 +59,22 @@ async function stablePeers(pid) {
 }
 
 /**
+ * @param {string} pid
+ * @param {Address[]} servers
+ * @returns {Promise<boolean>} whether the app keeps a connection to one of them
+ */
+async function isConnectedTo(pid, servers) {
+  const peers = await stablePeers(pid);
+  const matchers = await Promise.all(servers.map((server) => addressMatcher(server)));
+  return matchers.some((matches) => peers.some(matches));
+}
+
+/**
  * @param {RunningApp} app
  * @param {Facts} facts
- * @returns {BlindSpot[]}
+ * @returns {Promise<BlindSpot[]>}
  */
-function inContainer({ pid }, { sentinels, nodes }) {
+async function inContainer({ pid }, { sentinels, nodes }) {
   if (!sharesNamespace(pid, 'net'))
     return [
       { text: 'the app has its own network namespace, which doctor could not enter', advice: RUN_INSIDE }
@@ -69,9 +82,12 @@ function inContainer({ pid }, { sentinels, nodes }) {
 
   const hosts = [...sentinels, ...nodes].map(({ address }) => fromText(address).host);
   const name = hosts.find((host) => !isIP(host) && host !== 'localhost');
+  if (!name) return [];
+
   const read = (/** @type {string} */ file) => ifReadable(() => fs.readFileSync(file, 'utf8'));
-  const ownFile = ['/etc/hosts', '/etc/resolv.conf'].find((file) => read(file) !== read(locate(pid, file)));
-  if (!name || !ownFile) return [];
+  const ofApp = await readFilesAs(pid, ['/etc/hosts', '/etc/resolv.conf'], { limitMiB: LARGE_FILE_MIB });
+  const ownFile = ofApp.find(({ file, content }) => read(file) !== content?.toString())?.file;
+  if (!ownFile) return [];
   return [
     { text: `the app resolves ${name} with its own ${ownFile}, which doctor cannot use`, advice: RUN_INSIDE }
   ];
@@ -79,12 +95,13 @@ function inContainer({ pid }, { sentinels, nodes }) {
 
 /**
  * @param {RunningApp} app
- * @returns {BlindSpot[]}
+ * @returns {Promise<BlindSpot[]>}
  */
-function inSettings({ pid, settings, nodeFlags }) {
+async function inSettings({ pid, settings, nodeFlags }) {
   const spots = [];
   const visible = connectionVariables(settings.env);
-  const dotenv = readOrSkip(() => readEnvFile(locate(pid, settings.env.DOTENV_CONFIG_PATH ?? '.env'))) ?? {};
+  const content = textOrSkip(await readFileAs(pid, settings.env.DOTENV_CONFIG_PATH ?? '.env'));
+  const dotenv = ifReadable(() => parseEnv(content)) ?? {};
   const hidden = Object.keys(connectionVariables(dotenv)).filter((name) => !(name in visible));
   if (hidden.length > 0) {
     const text = `the app's .env file sets ${hidden.join(', ')}, and doctor cannot see whether the app has loaded it`;
@@ -106,18 +123,26 @@ function inSettings({ pid, settings, nodeFlags }) {
  * @param {Facts} facts
  * @param {any} options
  * @param {{peers: Address[], inUse: Server[]}} connections of an app that is not connected to a data node
- * @returns {BlindSpot[]} the signs that it has other settings than those that doctor can see
+ * @returns {Promise<BlindSpot[]>} the signs that it has other settings than those that doctor can see
  */
-function findHiddenSettings(app, facts, options, { peers, inUse }) {
-  const spots = [...inContainer(app, facts), ...inSettings(app)];
+async function findHiddenSettings(app, facts, options, { peers, inUse }) {
+  const spots = [...(await inContainer(app, facts)), ...(await inSettings(app))];
   for (const file of app.settings.staleEnvFiles) {
     const text = `${file} (--env-file) has changed or disappeared since the app started`;
     spots.push({ text, advice: 'Check the file. The app reads it again when it restarts.' });
   }
-  for (const file of app.settings.oversizedEnvFiles)
+  for (const { given } of app.settings.unreadEnvFiles.filter((file) => !isMissing(file)))
     spots.push({
-      text: `doctor has not read the variables in ${file} (--env-file)`,
+      text: `doctor has not read the variables in ${given} (--env-file)`,
       advice: RUN_WITH_SETTINGS
+    });
+
+  // The app may have read the file before it gave up its permissions, or with a capability.
+  const [unreadable] = options ? [] : unreadableAmong(app.credentialFiles);
+  if (unreadable && (await isConnectedTo(app.pid, serversIn(app.variables).map(fromText))))
+    spots.push({
+      text: `the app is connected, but doctor cannot read ${unreadable.file}`,
+      advice: 'If the app cannot read that file either, it may fail when it reconnects or restarts.'
     });
 
   const rejecting = inUse.find(({ reach }) => REJECTED.test(reach.code ?? '') && !reach.holders);
@@ -166,7 +191,7 @@ async function compareWithApp(app, facts, options) {
     return { ...known, library: library && { ...library, swapProblem }, blindSpots: [] };
   }
 
-  const blindSpots = findHiddenSettings(app, facts, options, { peers, inUse });
+  const blindSpots = await findHiddenSettings(app, facts, options, { peers, inUse });
   if (blindSpots.length > 0) return { ...known, blindSpots };
 
   const readsDifferently =
@@ -180,4 +205,4 @@ async function compareWithApp(app, facts, options) {
   return { ...known, blindSpots: [{ text, advice: `Check the app's log. ${RUN_WITH_SETTINGS}` }] };
 }
 
-module.exports = { compareWithApp };
+module.exports = { compareWithApp, isConnectedTo };

@@ -5,11 +5,10 @@
 
 const { spawn, spawnSync } = require('node:child_process');
 const { once } = require('node:events');
-const fs = require('node:fs');
-const path = require('node:path');
-const { cleanValue } = require('../../../lib/options/environment/read');
-const { sharesNamespace } = require('../../shared/processes');
-const { locate, sharesFileSystem } = require('./file-system');
+const { endOf, sharesNamespace } = require('../../shared/processes');
+const { CommandLineError } = require('../../terminal/command-line-error');
+const { CA_VARIABLES, copyCaFiles, hasSameCaFiles, readCaFiles } = require('./ca-files');
+const { readCredentialFiles, useCredentialFiles, withAbsolutePaths } = require('./credential-files');
 const { findApp } = require('./find-app');
 const { findOtherLibrary } = require('./library');
 const { readAsOriginal } = require('./original-reading');
@@ -19,15 +18,20 @@ const { isRedisVariable, settingsOf } = require('./settings');
  * @typedef {object} RunningApp
  * @property {string} pid
  * @property {import('./settings').Settings} settings
- * @property {Record<string, string>} variables those that doctor takes over, with paths that it can read
+ * @property {Record<string, string>} variables those that doctor takes over
  * @property {Record<string, string>} variablesAfterSwap the same, with those that realtimedb-helpers ignores
  * @property {string[]} nodeFlags the options of Node.js that affect a connection
  * @property {import('../../facts/types').AppLibrary} [library] if the app does not run this package
+ * @property {import('./credential-files').CredentialFiles} credentialFiles
+ * @property {import('./ca-files').CaFiles} caFiles
+ * @property {() => boolean} hasEnded
+ * @property {import('../../facts/types').Facts['app']} [lastFacts] from the previous examination
  */
 
 /** Node.js reads these variables only when it starts. */
-const STARTUP_VARIABLES = ['NODE_EXTRA_CA_CERTS', 'NODE_USE_SYSTEM_CA', 'SSL_CERT_FILE', 'SSL_CERT_DIR'];
-const PATH_VARIABLE = /_(?:FILE|DIR|CERTS)$/;
+const STARTUP_VARIABLES = [...CA_VARIABLES, 'NODE_USE_SYSTEM_CA'];
+/** When doctor runs itself again, this variable has the id of the first process. */
+const RESTARTED_BY = 'DOCTOR_RESTARTED_BY';
 const CONNECTION_FLAG = /^--(?:use-(?:openssl|system|bundled)-ca|dns-result-order=\w+)$/;
 
 /** @param {string} name */
@@ -39,35 +43,30 @@ const connectionFlagsIn = (nodeArgs) =>
   nodeArgs.map((arg) => arg.replaceAll('_', '-')).filter((arg) => CONNECTION_FLAG.test(arg));
 
 /**
- * @param {string} pid
- * @param {string} value of a variable that names a file
- * @returns {string} the value with which doctor reads the same file as the app
- */
-function readablePath(pid, value) {
-  const file = cleanValue(value).replace(/^file:\/\//, '');
-  if (file === '' || (sharesFileSystem(pid) && path.isAbsolute(file))) return value;
-  const located = locate(pid, file);
-  // If the file exists for neither process, the error should show the value as it was written.
-  return fs.existsSync(located) || fs.existsSync(file) ? located : value;
-}
-
-/**
  * @param {string} givenPid of an app or of its launcher
  * @returns {Promise<RunningApp>}
  */
 async function inspectApp(givenPid) {
   const pid = await findApp(givenPid);
+  const hasEnded = endOf(pid);
   const settings = await settingsOf(pid);
-  const adopted = Object.entries(settings.env).filter(([name]) => isAdopted(name));
-  const variables = Object.fromEntries(
-    adopted.map(([name, value]) => [name, PATH_VARIABLE.test(name) ? readablePath(pid, value) : value])
-  );
+  const [credentialFiles, caFiles, state] = await Promise.all([
+    readCredentialFiles(pid, settings.env),
+    readCaFiles(pid, settings.env),
+    findOtherLibrary({ pid, settings })
+  ]);
+  // Otherwise the settings may be incomplete, or the files may have been read as another process with that id.
+  if (hasEnded()) throw new CommandLineError(`--pid: process ${pid} has ended.`);
 
-  const state = findOtherLibrary({ pid, settings });
+  const adopted = Object.entries(settings.env).filter(([name]) => isAdopted(name));
+  const variables = withAbsolutePaths(Object.fromEntries(adopted), credentialFiles);
   const original = readAsOriginal(variables);
   return {
     pid,
     settings,
+    credentialFiles,
+    caFiles,
+    hasEnded,
     variables: state === 'original' ? original.variables : variables,
     variablesAfterSwap: variables,
     nodeFlags: connectionFlagsIn(settings.nodeArgs),
@@ -99,7 +98,10 @@ function enterNetwork(pid) {
  * @param {RunningApp} app
  * @returns {string[] | undefined} the command that starts Node.js like the app, if this process was started otherwise
  */
-function restartCommand({ pid, variables, nodeFlags }) {
+function restartCommand(app) {
+  if (process.env[RESTARTED_BY] === String(process.ppid)) return undefined;
+
+  const { pid, variables, nodeFlags } = app;
   const flags = nodeFlags.filter((flag) => process.allowedNodeEnvironmentFlags.has(flag));
   const ownFlags = connectionFlagsIn([
     ...(process.env.NODE_OPTIONS?.split(/\s+/) ?? []),
@@ -109,7 +111,8 @@ function restartCommand({ pid, variables, nodeFlags }) {
   const isSame =
     prefix.length === 0 &&
     flags.join() === ownFlags.join() &&
-    STARTUP_VARIABLES.every((name) => variables[name] === process.env[name]);
+    variables.NODE_USE_SYSTEM_CA === process.env.NODE_USE_SYSTEM_CA &&
+    hasSameCaFiles(app);
   return isSame ? undefined : [...prefix, process.execPath, ...flags];
 }
 
@@ -123,10 +126,14 @@ async function adoptProcessEnv(app) {
   const command = restartCommand(app);
   const env = environmentFor(app);
   if (!command) {
+    // These keep naming the files with which this process was started.
+    for (const name of Object.keys(app.caFiles)) env[name] = process.env[name];
     process.env = env;
+    useCredentialFiles(app.credentialFiles);
     return undefined;
   }
 
+  Object.assign(env, copyCaFiles(app.caFiles), { [RESTARTED_BY]: String(process.pid) });
   const [program, ...args] = command;
   const child = spawn(program, [...args, ...process.argv.slice(1)], { env, stdio: 'inherit' });
   for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM']))

@@ -3,10 +3,9 @@
 // Doctor connects with this package. An app that is not swapped has realtimedb-helpers, which may fail with the same
 // variables.
 
-const fs = require('node:fs');
 const path = require('node:path');
-const { commandLineOf, ifReadable, readProc } = require('../../shared/processes');
-const { locate, workingDirectoryOf } = require('./file-system');
+const { commandLineOf, readProc } = require('../../shared/processes');
+const { jsonIn, readFilesAs, workingDirectoryOf } = require('../process-files');
 const { hasAddon, isNodeApp } = require('./find-app');
 const { parseNodeCommand } = require('./node-command');
 
@@ -18,7 +17,8 @@ const OURS = require('../../../package.json').name;
 
 /**
  * @param {Process} app
- * @returns {string[]} the folders from which the app may load its packages, the most likely first
+ * @returns {string[]} the folders from which the app may load its packages, the most likely first. A script
+ *   counts as a folder too, as in `node .`
  */
 function foldersOf({ pid, settings }) {
   const cwd = workingDirectoryOf(pid);
@@ -28,35 +28,37 @@ function foldersOf({ pid, settings }) {
   // The app may also be an argument of the script, as in `bun run app.js`.
   const scripts = [...args.filter((arg) => /^[^-].*\.[cm]?js$/.test(arg)), script];
 
-  const folders = scripts.map((name) => {
-    const file = path.resolve(cwd, name);
-    return ifReadable(() => fs.statSync(locate(pid, file)).isDirectory()) ? file : path.dirname(file);
-  });
-  return [...folders, cwd];
+  const paths = scripts.map((name) => path.resolve(cwd, name));
+  return [...paths.flatMap((file) => (file === cwd ? file : [file, path.dirname(file)])), cwd];
 }
 
+/** @type {(folder: string) => string[]} */
+const withParents = (folder) => (folder === '/' ? [folder] : [folder, ...withParents(path.dirname(folder))]);
+
 /**
- * Searches upwards, as Node.js does.
  * @param {string} pid
- * @param {string} folder as that process sees it
- * @returns {string | undefined} the name of the package that is installed as the helpers
+ * @param {string[]} folders as that process sees them
+ * @returns {Promise<string | undefined>} the name of the first package among them
  */
-function helpersFrom(pid, folder) {
-  const manifest = locate(pid, path.join(folder, 'node_modules', HELPERS, 'package.json'));
-  const name = ifReadable(() => JSON.parse(fs.readFileSync(manifest, 'utf8')).name);
-  return name ?? (folder === '/' ? undefined : helpersFrom(pid, path.dirname(folder)));
+async function packageNameIn(pid, folders) {
+  const manifests = [...new Set(folders)].map((folder) => path.join(folder, 'package.json'));
+  const names = (await readFilesAs(pid, manifests)).map((manifest) => jsonIn(manifest)?.name);
+  return names.find((name) => typeof name === 'string');
 }
 
 /**
  * @param {Process} app
- * @returns {AppLibrary['state'] | undefined} undefined if the app runs this package and keeps it after a restart, or
+ * @returns {Promise<AppLibrary['state'] | undefined>} undefined if the app runs this package and keeps it after a restart, or
  *   if the process is not an app, such as a shell
  */
-function findOtherLibrary(app) {
+async function findOtherLibrary(app) {
   const { pid } = app;
-  const name = foldersOf(app)
-    .map((folder) => helpersFrom(pid, folder))
-    .find(Boolean);
+  // Node.js searches upwards.
+  const searched = foldersOf(app).flatMap(withParents);
+  const name = await packageNameIn(
+    pid,
+    searched.map((folder) => path.join(folder, 'node_modules', HELPERS))
+  );
 
   if (hasAddon(pid)) {
     // An app may have both packages under their own names. The addon is deleted only if one has replaced the other.
@@ -70,4 +72,4 @@ function findOtherLibrary(app) {
   return name === OURS ? 'not-loaded' : 'unknown';
 }
 
-module.exports = { findOtherLibrary, foldersOf };
+module.exports = { findOtherLibrary, foldersOf, packageNameIn };

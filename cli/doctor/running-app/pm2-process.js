@@ -2,11 +2,11 @@
 
 // What pm2 has done to start a process.
 
-const fs = require('node:fs');
 const path = require('node:path');
 const { commandLineOf, environmentOf, ifReadable, parentOf } = require('../../shared/processes');
-const { locate } = require('./file-system');
-const { listPm2Apps } = require('./pm2-daemon');
+const { LARGE_FILE_MIB, jsonIn, readFileAs } = require('../process-files');
+
+/** @import { Options, ProcessFile } from '../process-files' */
 
 /**
  * @param {string} pid
@@ -49,14 +49,31 @@ function isLoadedByPm2(pid) {
 const homeOf = (env) => env.PM2_HOME ?? path.join(env.HOME ?? '/', '.pm2');
 
 /**
+ * A daemon may start its apps as another user. If the daemon itself names the same file, its permissions apply.
  * @param {string} pid of an app under pm2
- * @returns {{file: string, entry?: Record<string, any>}} the list that `pm2 save` writes, and the app's entry in it
+ * @param {string} variable that overrides the path
+ * @param {string} name of the file in pm2's folder
+ * @param {Options} options
  */
-function savedEntryOf(pid) {
-  const env = variablesOf(pid);
-  const file = env.PM2_DUMP_FILE_PATH ?? path.join(homeOf(env), 'dump.pm2');
-  const list = ifReadable(() => JSON.parse(fs.readFileSync(locate(pid, file), 'utf8')));
-  return { file, entry: Array.isArray(list) ? list.find((app) => app?.name === env.name) : undefined };
+function readPm2File(pid, variable, name, options) {
+  const parent = parentOf(pid);
+  const [file, ofParent] = [pid, parent]
+    .map(variablesOf)
+    .map((env) => env[variable] ?? path.join(homeOf(env), name));
+  const isOfDaemon = file === ofParent && commandLineOf(parent)[0]?.startsWith('PM2 ');
+  return readFileAs(isOfDaemon ? parent : pid, file, options);
+}
+
+/**
+ * @param {string} pid of an app under pm2
+ * @returns {Promise<{list: ProcessFile, entry?: Record<string, any>}>} the list that `pm2 save` writes, and the app's
+ *   entry in it
+ */
+async function savedEntryOf(pid) {
+  const { name } = variablesOf(pid);
+  const list = await readPm2File(pid, 'PM2_DUMP_FILE_PATH', 'dump.pm2', { limitMiB: LARGE_FILE_MIB });
+  const apps = jsonIn(list);
+  return { list, entry: Array.isArray(apps) ? apps.find((app) => app?.name === name) : undefined };
 }
 
 /**
@@ -74,9 +91,11 @@ async function pm2NodeArgsOf(pid) {
   if (env.node_args !== undefined) return env.node_args.split(',').filter(Boolean);
 
   // In fork mode, pm2 7 passes no arrays. Its saved list may be missing or outdated, so it is the second choice.
-  const apps = await listPm2Apps(locate(pid, env.PM2_DAEMON_RPC_PORT ?? path.join(homeOf(env), 'rpc.sock')));
+  const { entries: apps = [] } = await readPm2File(pid, 'PM2_DAEMON_RPC_PORT', 'rpc.sock', {
+    kind: 'pm2-socket'
+  });
   const running = apps.find(({ name, pm_id: id }) => name === env.name && String(id) === env.pm_id);
-  return nodeArgsIn(running ?? savedEntryOf(pid).entry);
+  return nodeArgsIn(running ?? (await savedEntryOf(pid)).entry);
 }
 
 module.exports = {

@@ -2,12 +2,11 @@
 
 // Reconstructs the Redis settings of a running Node.js process.
 
-const fs = require('node:fs');
+const path = require('node:path');
 const { setVariables } = require('../../connection/configuration');
-const { readEnvFile } = require('../../connection/env-files');
-const { commandLineOf, environmentOf, parentOf, startTimeOf } = require('../../shared/processes');
-const { readOrSkip, wasOversized } = require('../oversized-files');
-const { locate } = require('./file-system');
+const { parseEnv } = require('../../connection/env-files');
+const { commandLineOf, environmentOf, ifReadable, parentOf, startTimeOf } = require('../../shared/processes');
+const { isMissing, readFileAs, workingDirectoryOf } = require('../process-files');
 const { parseNodeCommand } = require('./node-command');
 const { isClusterWorker, isLoadedByPm2, pm2NodeArgsOf, variablesOf } = require('./pm2-process');
 
@@ -16,7 +15,8 @@ const { isClusterWorker, isLoadedByPm2, pm2NodeArgsOf, variablesOf } = require('
  * @property {Record<string, string>} env all variables, including those from pm2 and `--env-file`
  * @property {string[]} nodeArgs the options of Node.js, in the order in which it applies them
  * @property {string[]} staleEnvFiles the `--env-file` files that have changed or disappeared since the start
- * @property {string[]} oversizedEnvFiles those that are too large to read
+ * @property {(import('../process-files').ProcessFile & {given: string})[]} unreadEnvFiles those whose variables are
+ *   unknown
  */
 
 /** Covers the rounding of the start time of a process. */
@@ -66,18 +66,20 @@ async function settingsOf(pid) {
 
   const fromFiles = {};
   const staleEnvFiles = [];
-  const oversizedEnvFiles = [];
+  const unreadEnvFiles = [];
   // Unlike its other options, Node.js finds this one also after the script.
   for (const { file, isOptional } of envFilesIn(args)) {
     // A cluster worker starts in the working directory of pm2, and moves to that of the app later.
-    const path = locate(isClusterWorker(pid) ? parentOf(pid) : pid, file);
-    const variables = readOrSkip(() => readEnvFile(path));
+    const named = isClusterWorker(pid) ? path.resolve(workingDirectoryOf(parentOf(pid)), file) : file;
+    const result = await readFileAs(pid, named, { mayBePipe: true });
+    if (isOptional && isMissing(result)) continue;
+
+    const { content, modifiedAt = 0 } = result;
+    const variables = content && ifReadable(() => parseEnv(content.toString()));
     Object.assign(fromFiles, variables);
-    const isStale = variables
-      ? fs.statSync(path).mtimeMs > startTimeOf(pid) + START_TIME_TOLERANCE_MS
-      : !isOptional;
-    if (wasOversized(path)) oversizedEnvFiles.push(file);
-    else if (isStale) staleEnvFiles.push(file);
+    if (!variables) unreadEnvFiles.push({ ...result, given: file });
+    if (isMissing(result) || modifiedAt > startTimeOf(pid) + START_TIME_TOLERANCE_MS)
+      staleEnvFiles.push(file);
   }
 
   // As in Node.js, a variable of the environment takes precedence over the files.
@@ -86,7 +88,7 @@ async function settingsOf(pid) {
   // In cluster mode, pm2 sets the app's variables only after Node.js has read NODE_OPTIONS.
   const { NODE_OPTIONS = '' } = { ...fromFiles, ...environmentOf(pid) };
   const nodeArgs = [...NODE_OPTIONS.split(/\s+/), ...parseNodeCommand(args).options];
-  return { env, nodeArgs, staleEnvFiles, oversizedEnvFiles };
+  return { env, nodeArgs, staleEnvFiles, unreadEnvFiles };
 }
 
 module.exports = {

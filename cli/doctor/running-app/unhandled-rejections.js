@@ -3,11 +3,7 @@
 // If Redis rejects writes, a counter resolves to `undefined`. The SBCs pass that on to InfluxDB, and do not handle its
 // rejection. This happens with any Redis client.
 
-const fs = require('node:fs');
-const path = require('node:path');
-const { ifReadable } = require('../../shared/processes');
-const { locate } = require('./file-system');
-const { foldersOf } = require('./library');
+const { foldersOf, packageNameIn } = require('./library');
 const { isClusterWorker, isLoadedByPm2 } = require('./pm2-process');
 
 /** @import { RunningApp } from '.' */
@@ -18,15 +14,9 @@ const SURVIVING_MODES = ['warn', 'warn-with-error-code', 'none'];
 
 /**
  * @param {RunningApp} app
- * @returns {string | undefined} the name of its package, or else its name in pm2
+ * @returns {Promise<string | undefined>} the name of its package, or else its name in pm2
  */
-function nameOf(app) {
-  const names = foldersOf(app).map((folder) => {
-    const manifest = locate(app.pid, path.join(folder, 'package.json'));
-    return ifReadable(() => JSON.parse(fs.readFileSync(manifest, 'utf8')).name);
-  });
-  return names.find((name) => typeof name === 'string') ?? app.settings.env.name;
-}
+const nameOf = async (app) => (await packageNameIn(app.pid, foldersOf(app))) ?? app.settings.env.name;
 
 /**
  * In fork mode, the listener comes from pm2's monitoring module, which `pmx: false` leaves out.
@@ -37,12 +27,12 @@ const hasPm2Listener = ({ pid, settings }) =>
 
 /**
  * @param {RunningApp} app
- * @returns {{endsOnRejection?: boolean, pm2CatchesRejections?: boolean}} what an unhandled rejection does to an app that
- *   has one after a fault of Redis, and lacks the flag
+ * @returns {Promise<{endsOnRejection?: boolean, pm2CatchesRejections?: boolean}>} what an unhandled rejection does to
+ *   an app that has one after a fault of Redis, and lacks the flag
  */
-function effectOfRejection(app) {
+async function effectOfRejection(app) {
   const mode = [...app.settings.nodeArgs.join(' ').matchAll(MODE)].at(-1)?.[1] ?? 'throw';
-  if (!AFFECTED_APP.test(nameOf(app) ?? '') || SURVIVING_MODES.includes(mode)) return {};
+  if (!AFFECTED_APP.test((await nameOf(app)) ?? '') || SURVIVING_MODES.includes(mode)) return {};
   // In the mode `strict`, a listener does not help.
   return mode === 'throw' && hasPm2Listener(app) ? { pm2CatchesRejections: true } : { endsOnRejection: true };
 }

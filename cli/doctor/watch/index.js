@@ -1,6 +1,7 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
+const { isDeepStrictEqual } = require('node:util');
 const { Redis } = require('../../../lib/client/redis');
 const { coloursFor } = require('../../terminal/colours');
 const { messageWithCode } = require('../../../lib/errors');
@@ -9,6 +10,7 @@ const { OpenProblems } = require('./open-problems');
 const { Screen } = require('./screen');
 const { watchSentinel } = require('./sentinels');
 
+/** @import { RunningApp } from '../running-app' */
 /** @typedef {import('../../checks/types').Finding} Finding */
 /** @typedef {{facts: import('../../facts/types').Facts, findings: Finding[], exitCode: number, options: any}} Report */
 
@@ -77,6 +79,43 @@ function showStatus(client, screen) {
 }
 
 /**
+ * @param {RunningApp} app
+ * @param {Screen} screen
+ */
+function showEnd({ pid, hasEnded }, screen) {
+  return setInterval(() => {
+    if (hasEnded())
+      screen.change(`process ${pid}`, 'has ended; doctor keeps watching Redis with its settings');
+  }, STATUS_INTERVAL_MS);
+}
+
+/**
+ * @param {Report['facts']} facts
+ * @param {any} options of the app
+ * @param {Screen} screen
+ * @returns {() => void} a function that stops watching
+ */
+function watchServers(facts, options, screen) {
+  // Show the events and the state of a client with the app's options.
+  const client = new Redis({ ...options });
+  showEvents(client, screen);
+  // The state has no event of its own, so it is polled.
+  const showState = () => screen.change('state', client.health().state);
+  const timers = [setInterval(showState, STATE_INTERVAL_MS), showStatus(client, screen)];
+
+  // Skip invalid addresses that a Sentinel has reported.
+  const stops = facts.sentinels
+    .filter(({ reach }) => reach.code !== 'ERR_REDIS_CONFIGURATION')
+    .map(({ address }) => watchSentinel(address, options, screen));
+
+  return () => {
+    for (const timer of timers) clearInterval(timer);
+    for (const stop of stops) stop();
+    client.disconnect();
+  };
+}
+
+/**
  * Repeats the checks at intervals until the signal is aborted.
  * @param {Report} first
  * @param {() => Promise<Report>} examine
@@ -98,32 +137,35 @@ async function keepExamining(first, examine, screen, signal) {
 /**
  * @param {Report} first
  * @param {() => Promise<Report>} examine
+ * @param {RunningApp} [app]
  * @returns {Promise<number>} the exit code of the last report
  */
-async function run(first, examine) {
+async function run(first, examine, app) {
   process.stdout.write(`${coloursFor(process.stdout).bold('Watching. Press Ctrl-C to stop.')}\n`);
   const screen = new Screen();
   const end = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => end.abort());
 
-  // Show the events and the state of a client with the app's options.
-  const client = new Redis({ ...first.options });
-  showEvents(client, screen);
-  // The state has no event of its own, so it is polled.
-  const showState = () => screen.change('state', client.health().state);
-  const timers = [setInterval(showState, STATE_INTERVAL_MS), showStatus(client, screen)];
+  const endTimer = app && showEnd(app, screen);
+  let { options } = first;
+  let disconnect = watchServers(first.facts, options, screen);
 
-  // Skip invalid addresses that a Sentinel has reported.
-  const stops = first.facts.sentinels
-    .filter(({ reach }) => reach.code !== 'ERR_REDIS_CONFIGURATION')
-    .map(({ address }) => watchSentinel(address, first.options, screen));
+  const examineAndRenew = async () => {
+    const report = await examine();
+    // The clients may not open the files of an app, so they do not load its renewed certificates themselves.
+    if (app && report.options && !isDeepStrictEqual(report.options.tls, options.tls)) {
+      ({ options } = report);
+      disconnect();
+      disconnect = watchServers(first.facts, options, screen);
+    }
+    return report;
+  };
 
   try {
-    return (await keepExamining(first, examine, screen, end.signal)).exitCode;
+    return (await keepExamining(first, examineAndRenew, screen, end.signal)).exitCode;
   } finally {
-    for (const timer of timers) clearInterval(timer);
-    for (const stop of stops) stop();
-    client.disconnect();
+    clearInterval(endTimer);
+    disconnect();
     screen.end();
   }
 }
