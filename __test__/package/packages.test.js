@@ -105,6 +105,7 @@ describe('the tarball of the main package', () => {
     ]);
     const command = [
       'cli/main.js',
+      'cli/reader.js',
       'cli/redis-native.js',
       ...fs.readdirSync(path.join(ROOT, 'docs/operations')).map((name) => `docs/operations/${name}`)
     ];

@@ -14,6 +14,8 @@ const { ROOT } = require('../common/root');
 
 const LIBRARY = 'lib/redis-native.js';
 const COMMAND = 'cli/main.js';
+/** Doctor runs this program as a child, and looks for it beside its own code. */
+const READER = { source: 'cli/doctor/process-files/reader.js', published: 'cli/reader.js' };
 
 /** The entry points. Each stays a small file that re-exports its part of the bundle. */
 const PUBLIC = ['index.js', 'lib/metrics.js', 'lib/telemetry.js', 'lib/utils.js'];
@@ -122,6 +124,7 @@ async function bundle(folder) {
   /** @type {Record<string, string>} */
   const files = {
     [COMMAND]: command,
+    [READER.published]: await bundled(`require('./${READER.source}');`, [], { minify: true }),
     [LIBRARY]: compileAtOnce(library),
     ...Object.fromEntries(PUBLIC.map((name) => [name, publicFile(name)])),
     ...Object.fromEntries(COPIED.map((name) => [name, fs.readFileSync(path.join(ROOT, name), 'utf8')]))

@@ -24,7 +24,7 @@ const GLIBC_FLOOR = '2.17';
 /** The limits of size catch files that were included by mistake. */
 const BINARY_LIMIT = 4.5e6;
 /**
- * The package itself has `lib/` and `cli/` as two bundled files, the types, and the templates of `setup`. The limit leaves
+ * The package itself has `lib/` and `cli/` as bundled files, the types, and the templates of `setup`. The limit leaves
  * room for growth, but not for an addon or the unbundled sources.
  */
 const TARBALL_LIMIT = 350e3;
