@@ -34,25 +34,22 @@ function identityOf(pid) {
   if (Number.isNaN(uid + gid)) throw new Error('the user of the process is unknown');
 
   const capabilities = sharesNamespace(pid, 'user') ? BigInt(`0x${field('CapEff')[0] ?? 0}`) : 0n;
-  const groups = [...new Set([gid, ...field('Groups').map(Number)])].sort();
+  const groups = [...new Set([gid, ...field('Groups').map(Number)])];
   return { uid, gid, groups, isRestrictedRoot: uid === 0 && !(capabilities & OVERRIDES_MODES) };
 }
 
 /**
- * Gives this process that identity for good, or throws. Only what differs is set, because a container may forbid
- * these calls.
+ * Gives this process that identity for good, or throws.
  * @param {Identity} identity
  */
 function assume({ uid, gid, groups }) {
   const self = /** @type {Required<NodeJS.Process>} */ (process);
-  // Only root can change its groups.
-  if (uid !== 0 && uid === self.geteuid()) return;
+  // Only root can change its groups, and a container may forbid even that. `checkRestrictedRoot` applies root's groups.
+  if (uid === self.geteuid()) return;
 
-  if ([...new Set(self.getgroups())].sort().join() !== groups.join() || self.getegid() !== gid) {
-    self.setgroups(groups);
-    self.setgid(gid);
-  }
-  if (uid !== self.geteuid()) self.setuid(uid);
+  self.setgroups(groups);
+  self.setgid(gid);
+  self.setuid(uid);
 }
 
 /**
