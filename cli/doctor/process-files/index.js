@@ -5,6 +5,7 @@
 // file system of that process, and is killed if it takes too long.
 
 const { spawn } = require('node:child_process');
+const { once } = require('node:events');
 const path = require('node:path');
 const { json } = require('node:stream/consumers');
 const { ifReadable, readProcLink } = require('../../shared/processes');
@@ -26,11 +27,13 @@ const { identityOf } = require('./identity');
  * @property {any[]} [entries] the names in a folder, or the apps of a pm2 daemon
  * @property {number} [modifiedAt] of a regular file
  * @property {string} [problem] why it was not read: an error code, or a clause
+ * @property {boolean} [hasReaderFailed] if so, the problem may have nothing to do with the file
  * @property {boolean} [isOversized] whether it exceeds the limit for a file with settings
  */
 
 /** @typedef {{pid: string, identity: import('./identity').Identity, files: string[], options: Options}} Request */
 
+/** scripts/pack/bundle.js publishes it under the same relative path. */
 const READER = require.resolve('./reader');
 /** For a file system that hangs. A pipe and pm2's socket have shorter limits of their own. */
 const TIMEOUT_MS = 10_000;
@@ -64,8 +67,12 @@ async function runReader(request) {
     detached: true,
     stdio: ['pipe', 'pipe', 'ignore']
   });
-  let timer;
+  // Killing a child that has not started could signal doctor's own process group.
+  await once(child, 'spawn').catch(({ code }) => {
+    throw new Error(`the process that reads it cannot start: ${code}`);
+  });
 
+  let timer;
   try {
     return await new Promise((resolve, reject) => {
       timer = setTimeout(reject, TIMEOUT_MS, new Error(`reading took more than ${TIMEOUT_MS / 1000} s`));
@@ -80,7 +87,7 @@ async function runReader(request) {
     clearTimeout(timer);
     // A process that waits for a file system may outlive even SIGKILL.
     child.kill('SIGKILL');
-    child.stdout?.destroy();
+    child.stdout.destroy();
     child.unref();
   }
 }
@@ -111,7 +118,7 @@ async function readFilesAs(pid, files, options = {}) {
   if (files.length === 0) return [];
   const cwd = workingDirectoryOf(pid);
   const results = await runSharedReader(pid, files, options).catch(({ code, message }) =>
-    files.map(() => ({ problem: code ?? message }))
+    files.map(() => ({ problem: code ?? message, hasReaderFailed: true }))
   );
 
   return results.map(({ content, ...rest }, i) => ({

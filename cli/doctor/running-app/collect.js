@@ -39,13 +39,14 @@ async function withoutUnknownServer({ pid, settings, variables }) {
 }
 
 /**
- * Follows renewed passwords and certificates. Once the app has ended, the last ones stay in use.
+ * Follows renewed passwords and certificates. The last ones stay in use once the app has ended, and while the reader
+ * fails, as during an upgrade of this package.
  * @param {RunningApp} app
  */
 async function refreshCredentials(app) {
   if (app.hasEnded()) return;
   const files = await readCredentialFiles(app.pid, app.settings.env);
-  if (app.hasEnded()) return;
+  if (app.hasEnded() || [...files.values()].some((file) => file.hasReaderFailed)) return;
   app.credentialFiles = files;
   useCredentialFiles(files);
 }
