@@ -100,7 +100,11 @@ async function inContainer({ pid }, { sentinels, nodes }) {
 async function inSettings({ pid, settings, nodeFlags }) {
   const spots = [];
   const visible = connectionVariables(settings.env);
-  const content = textOrSkip(await readFileAs(pid, settings.env.DOTENV_CONFIG_PATH ?? '.env'));
+  const { DOTENV_CONFIG_PATH: named } = settings.env;
+  const file = await readFileAs(pid, named ?? '.env');
+  // The app need not use a .env that it does not name. It may be an EnvironmentFile, which systemd reads as root.
+  const isUnused = !named && ['EACCES', 'EISDIR'].includes(file.problem ?? '');
+  const content = isUnused ? '' : textOrSkip(file);
   const dotenv = ifReadable(() => parseEnv(content)) ?? {};
   const hidden = Object.keys(connectionVariables(dotenv)).filter((name) => !(name in visible));
   if (hidden.length > 0) {

@@ -5,15 +5,17 @@
 const fs = require('node:fs');
 const os = require('node:os');
 const path = require('node:path');
+const { maskedPath } = require('../../../lib/options/configuration-error');
 const { ifReadable, readProcLink, sharesNamespace } = require('../../shared/processes');
 const { CommandLineError } = require('../../terminal/command-line-error');
-const { LARGE_FILE_MIB, isUnreadable, readFilesAs } = require('../process-files');
+const { LARGE_FILE_MIB, isMissing, isUnreadable, readFileAs, readFilesAs } = require('../process-files');
 
 /** @import { ProcessFile } from '../process-files' */
 /** @typedef {Record<string, ProcessFile[]>} CaFiles by variable */
 
 const FOLDERS = 'SSL_CERT_DIR';
 const CA_VARIABLES = ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', FOLDERS];
+const HASHED_NAME = /\/[0-9a-f]{8}\.\d+$/;
 const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----.*?(?:PRIVATE KEY-----|$)/gs;
 
 /**
@@ -26,7 +28,18 @@ async function readFolders(pid, list) {
   const folders = await readFilesAs(pid, names, { kind: 'folder' });
   const paths = folders.flatMap(({ entries = [] }, i) => entries.map((entry) => `${names[i]}/${entry}`));
   const files = await readFilesAs(pid, paths);
-  return [...folders, ...files.filter(({ problem }) => problem !== 'EISDIR')];
+  // Such a folder may also have private files. OpenSSL needs only those that are named after a subject hash.
+  return [...folders, ...files.filter(({ content, file }) => content || HASHED_NAME.test(file))];
+}
+
+/**
+ * @param {string} pid
+ * @param {string} file
+ * @returns {Promise<ProcessFile>} a missing file counts as unreadable, because Node.js cannot warn about it for a copy
+ */
+async function readBundle(pid, file) {
+  const result = await readFileAs(pid, file, { mayBePipe: true, limitMiB: LARGE_FILE_MIB });
+  return isMissing(result) ? { pid, file: maskedPath(file), problem: 'it does not exist' } : result;
 }
 
 /**
@@ -38,9 +51,7 @@ async function readCaFiles(pid, env) {
   /** @type {CaFiles} */
   const files = {};
   for (const name of CA_VARIABLES.filter((one) => env[one]))
-    files[name] = await (name === FOLDERS
-      ? readFolders(pid, env[name])
-      : readFilesAs(pid, [env[name]], { mayBePipe: true, limitMiB: LARGE_FILE_MIB }));
+    files[name] = name === FOLDERS ? await readFolders(pid, env[name]) : [await readBundle(pid, env[name])];
   return files;
 }
 
