@@ -136,7 +136,7 @@ async function adoptProcessEnv(app) {
   Object.assign(env, copyCaFiles(app.caFiles), { [RESTARTED_BY]: String(process.pid) });
   const [program, ...args] = command;
   const child = spawn(program, [...args, ...process.argv.slice(1)], { env, stdio: 'inherit' });
-  for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM']))
+  for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP']))
     process.on(signal, () => child.kill(signal));
   const [code] = await once(child, 'exit');
   return code ?? 2;
