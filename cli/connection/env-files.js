@@ -2,8 +2,6 @@
 
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
-const os = require('node:os');
-const path = require('node:path');
 const util = require('node:util');
 const { normalizeNames } = require('../../lib/options/environment/read');
 const { readSettingsFile } = require('../shared/settings-file');
@@ -23,15 +21,10 @@ function parseEnv(text) {
   if (text === '') return {};
 
   // Node.js before 20.12 has the parser only as an option. NODE_OPTIONS is set so that the file cannot load code.
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'redis-native-'));
-  try {
-    const file = path.join(folder, 'env');
-    fs.writeFileSync(file, text);
-    const args = [`--env-file=${file}`, '-p', 'JSON.stringify(process.env)'];
-    return JSON.parse(execFileSync(process.execPath, args, { env: { NODE_OPTIONS: '' }, encoding: 'utf8' }));
-  } finally {
-    fs.rmSync(folder, { recursive: true });
-  }
+  // That option may need a relative path. It can open the pipe from `cat`, but not the socket of a child's input.
+  const script = 'cat | env -i NODE_OPTIONS= "$0" --env-file=dev/stdin -p "JSON.stringify(process.env)"';
+  const args = ['-c', script, process.execPath];
+  return JSON.parse(execFileSync('/bin/sh', args, { cwd: '/', input: text, encoding: 'utf8' }));
 }
 
 /** @param {string} file */
