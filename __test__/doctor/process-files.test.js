@@ -8,10 +8,14 @@ const { once } = require('node:events');
 const fs = require('node:fs');
 const net = require('node:net');
 const path = require('node:path');
+const { text: textOf } = require('node:stream/consumers');
 const { after, before, describe, it } = require('node:test');
 const { rootCertificates } = require('node:tls');
 const { readEnvFile } = require('../../cli/connection/env-files');
 const { readFileAs, readFilesAs } = require('../../cli/doctor/process-files');
+const { childrenAmong, endOf, processIds } = require('../../cli/shared/processes');
+const { binaryName } = require('../../lib/connection/native/find-native');
+const { stageRoot } = require('../../scripts/pack');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
@@ -60,8 +64,8 @@ async function doctor(args, env) {
   return { ...report, text: report.findings.map(({ text, advice }) => `${text} ${advice}`).join('\n') };
 }
 
-async function startWatching(t, pid) {
-  const watch = launch(t, [process.execPath, BIN, 'doctor', '--watch', '--pid', pid]);
+async function startWatching(t, pid, { bin = BIN, env } = {}) {
+  const watch = launch(t, [process.execPath, bin, 'doctor', '--watch', '--pid', pid], { env });
   watch.output = '';
   watch.stdout.on('data', (chunk) => {
     watch.output += chunk;
@@ -70,13 +74,21 @@ async function startWatching(t, pid) {
   return watch;
 }
 
+/** Installs the published package in a folder that only this user may enter. */
+async function install() {
+  const folder = temporaryFolder('process-files-');
+  await stageRoot(folder);
+  fs.copyFileSync(path.join(__dirname, '../..', binaryName()), path.join(folder, binaryName()));
+  return { folder, bin: path.join(folder, 'cli/redis-native.js') };
+}
+
 function makePipe(name) {
   const file = path.join(folderWith(), name);
   execFileSync('mkfifo', [file]);
   return file;
 }
 
-describe('the files that a process names', { skip: needsLinux, timeout: 300_000 }, () => {
+describe('the files that a process names', { skip: needsLinux, timeout: 600_000 }, () => {
   let server;
   let address;
   let complete;
@@ -196,6 +208,28 @@ describe('the files that a process names', { skip: needsLinux, timeout: 300_000 
       }
     });
 
+    it('are readable for root in a container that forbids a change of groups', async (t) => {
+      const env = { ...address, JAMBONES_REDIS_PASSWORD_FILE: 'secret' };
+      const cwd = folderWith({ secret: PASSWORD });
+      const pid = await startProcess(t, [...WITHOUT_CAPABILITIES, `--groups=${GROUP}`], { cwd, env });
+      const command = [...WITHOUT_CAPABILITIES, process.execPath, BIN, 'doctor', '--pid', pid];
+      assert.match(await textOf(launch(t, command).stdout), /^jambonz works/);
+    });
+
+    it('are not read for a setuid program', async (t) => {
+      const cwd = folderWith({ secret: PASSWORD });
+      execFileSync('sh', ['-c', 'install -m 4700 "$(command -v bash)" bash'], { cwd });
+      const pid = await startProcess(t, ['env', `PATH=${cwd}`], { cwd });
+      assert.match((await readFileAs(pid, 'secret')).problem, /setuid/);
+    });
+
+    it('do not include private files that only lie beside the app or its CAs', async (t) => {
+      // systemd reads an EnvironmentFile as root.
+      const cwd = folderWith({ '.env': '', 'server.key': '' });
+      const pid = await startProcess(t, AS_NOBODY, { cwd, env: { ...complete, SSL_CERT_DIR: cwd } });
+      assert.doesNotMatch((await doctor(['--pid', pid])).text, /\.env|server\.key/);
+    });
+
     it("pm2's list and socket are not used if the app has no access to them", async (t) => {
       const cwd = folderWith({ 'dump.pm2': '[{"name": "app"}]' });
       let connections = 0;
@@ -214,8 +248,55 @@ describe('the files that a process names', { skip: needsLinux, timeout: 300_000 
     });
   });
 
+  it('the published package reads them, even if the app has no access to the package', async (t) => {
+    const { bin } = await install();
+    const cwd = folderWith({ secret: PASSWORD });
+    fs.chmodSync(path.join(cwd, 'secret'), 0o644);
+    const env = { ...address, JAMBONES_REDIS_PASSWORD_FILE: 'secret' };
+    const pid = await startProcess(t, needsRoot ? [] : AS_NOBODY, { cwd, env });
+    const { stdout } = launch(t, [process.execPath, bin, 'doctor', '--pid', pid]);
+    assert.match(await textOf(stdout), /^jambonz works/);
+  });
+
+  it('a reader that cannot start ends no other process, and does not make a file count as missing', async () => {
+    const script = `
+      const { isUnreadable, readFileAs } = require(process.argv[1]);
+      const read = async () => console.log(isUnreadable(await readFileAs(String(process.pid), process.argv[1])));
+      process.execPath += '-removed';
+      read().then(() => {
+        let last;
+        try { for (;;) last = fs.openSync('/dev/null'); } catch { fs.closeSync(last); }
+        return read();
+      });`;
+    const command = [process.execPath, '-e', script, require.resolve('../../cli/doctor/process-files')];
+    const child = spawn('sh', ['-c', 'ulimit -n 64; exec "$@"', 'sh', ...command], { detached: true });
+    assert.equal(await textOf(child.stdout), 'true\ntrue\n');
+  });
+
+  it('a missing NODE_EXTRA_CA_CERTS is named, and a closed terminal leaves no copies of CAs', async (t) => {
+    const TMPDIR = folderWith();
+    const pid = await startProcess(t, [], { env: { ...complete, NODE_EXTRA_CA_CERTS: '/mistyped.pem' } });
+    const watch = await startWatching(t, pid, { env: { TMPDIR } });
+    const child = Number(childrenAmong(processIds())(String(watch.pid))[0]);
+    const hasEnded = endOf(String(child));
+    t.after(() => hasEnded() || process.kill(child));
+
+    watch.kill('SIGHUP');
+    await once(watch, 'exit');
+    const isNamed = watch.output.includes('/mistyped.pem');
+    assert.deepEqual([isNamed, hasEnded(), fs.readdirSync(TMPDIR)], [true, true, []]);
+  });
+
   it('a named pipe as dump.pm2 is named, and does not stop plain doctor', async (t) => {
-    const env = { ...complete, name: 'app', pm_id: '0', PM2_DUMP_FILE_PATH: makePipe('dump.pm2') };
+    const pipe = makePipe('dump.pm2');
+    // Every doctor on this machine sees the process, and one of an earlier version waits until the pipe is closed.
+    const descriptor = fs.openSync(pipe, 'r+');
+    t.after(() => {
+      fs.rmSync(pipe);
+      fs.closeSync(descriptor);
+    });
+
+    const env = { ...complete, name: 'app', pm_id: '0', PM2_DUMP_FILE_PATH: pipe };
     await startProcess(t, [], { env });
     const { works, text } = await doctor([], complete);
     assert.equal(works, true);
@@ -232,6 +313,14 @@ describe('the files that a process names', { skip: needsLinux, timeout: 300_000 
     assert.equal(readEnvFile(pipe).JAMBONES_REDIS_PASSWORD, PASSWORD);
   });
 
+  it('an env file is parsed without a copy on disk, even if Node.js lacks util.parseEnv', () => {
+    const cwd = folderWith({ 'app.env': 'A="x y"' });
+    const script = "delete util.parseEnv; JSON.stringify(require(process.argv[1]).readEnvFile('app.env'))";
+    const args = ['-p', script, require.resolve('../../cli/connection/env-files')];
+    const output = execFileSync(process.execPath, args, { cwd, env: { TMPDIR: path.join(cwd, 'missing') } });
+    assert.deepEqual(JSON.parse(output), { A: 'x y', NODE_OPTIONS: '' });
+  });
+
   it('a named pipe without a writer is named, and no default replaces the settings in it', async (t) => {
     // With the default host, doctor would reach the server of this test.
     const env = { JAMBONES_REDIS_PORT: String(server.port) };
@@ -240,6 +329,15 @@ describe('the files that a process names', { skip: needsLinux, timeout: 300_000 
     assert.deepEqual([works, exitCode, facts.nodes], [null, 1, []]);
     assert.match(text, /app\.env .*named pipe/);
     assert.match(text, /has examined no server/);
+  });
+
+  it('a reader is ended after ten seconds', LONG, async () => {
+    const pid = String(process.pid);
+    const children = () => childrenAmong(processIds())(pid);
+    const earlier = children();
+    const [{ problem }] = await readFilesAs(pid, Array(100).fill(makePipe('secret')), { mayBePipe: true });
+    assert.match(problem, /more than 10 s/);
+    await pollUntil(() => children().every((child) => earlier.includes(child)));
   });
 
   it('--watch connects again with renewed certificates', LONG, async (t) => {
@@ -255,6 +353,24 @@ describe('the files that a process names', { skip: needsLinux, timeout: 300_000 
     fs.copyFileSync(ca, file);
     await pollUntil(() => watch.output.includes(' ready: '));
     assert.match(watch.output, /resolved: failure/);
+  });
+
+  it('--watch keeps the password while the package is replaced on disk', LONG, async (t) => {
+    const redis = await startRedis({ password: PASSWORD });
+    t.after(() => redis.stop());
+    const env = {
+      ...address,
+      JAMBONES_REDIS_PORT: String(redis.port),
+      JAMBONES_REDIS_PASSWORD_FILE: 'secret'
+    };
+    const pid = await startProcess(t, [], { env, cwd: folderWith({ secret: PASSWORD }) });
+    const { folder, bin } = await install();
+
+    const watch = await startWatching(t, pid, { bin });
+    fs.rmSync(folder, { recursive: true });
+    await redis.stop();
+    await pollUntil(() => /Z failure:/.test(watch.output));
+    assert.doesNotMatch(watch.output, /secret/);
   });
 
   it('--watch says that the app has ended, and still reports a failure of Redis', async (t) => {
