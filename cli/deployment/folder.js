@@ -5,17 +5,14 @@
 
 const { randomBytes } = require('node:crypto');
 const fs = require('node:fs');
-const path = require('node:path');
 const { toText } = require('../shared/address');
-const { ifReadable } = require('../shared/processes');
-const { readSettingsFile } = require('../shared/settings-file');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { TLS_ABOVE } = require('../facts/migration-progress');
-const { acceptedPassword, normalizeConf, wordsOf } = require('./redis-conf');
-const { decode, describeEncoding, encode, isText } = require('./text-encoding');
+const { editFile, readFile, readJson, writeFiles } = require('./file-access');
+const { lineValue, setLines } = require('./lines');
+const { acceptedPassword, wordsOf } = require('./redis-conf');
 
 /** @typedef {import('../shared/types').Address} Address */
-/** @typedef {Record<string, string>} Files file contents by path */
 
 /**
  * @typedef {object} Server
@@ -47,115 +44,6 @@ const INSTALL_PENDING_FILE = 'install-pending';
 const ROTATION_FILE = 'passwords.json';
 /** The directives with which one server logs in to another. */
 const USES_PASSWORD = /^(?:masterauth|sentinel \w+-pass) /;
-/** `trim()` would also remove a no-break space, which is part of a value. */
-const TRAILING_SPACE = /(?<![ \t-\r])[ \t-\r]+$/;
-
-/**
- * Sets lines of a configuration file. Of repeated lines, the last is set, because it overrides the others. A line that
- * is commented out is reused, and a missing one is appended.
- * @param {string} text
- * @param {Record<string, string | number | undefined>} values by the beginning of their line
- * @param {string} [separator] between name and value
- */
-function setLines(text, values, separator = ' ') {
-  const lines = text.replace(TRAILING_SPACE, '').split('\n');
-  for (const [name, value] of Object.entries(values)) {
-    if (value === undefined) continue;
-    const start = name + separator;
-    let at = lines.findLastIndex((line) => line.startsWith(start));
-    if (at < 0) at = lines.findIndex((line) => line.startsWith(`# ${start}`));
-    lines[at < 0 ? lines.length : at] = start + value;
-  }
-  return `${lines.join('\n')}\n`;
-}
-
-/**
- * @param {string} text
- * @param {string} start the beginning of a line, including the separator
- * @returns {string | undefined} the rest of the last such line
- */
-function lineValue(text, start) {
-  const line = text.split('\n').findLast((candidate) => candidate.startsWith(start));
-  return line
-    ?.slice(start.length)
-    .replace(/^[ \t]+/, '')
-    .replace(TRAILING_SPACE, '');
-}
-
-/**
- * Writes files that only their owner can read. Each file is replaced atomically.
- * @param {Files} files
- * @param {string} [folder]
- */
-function writeFiles(files, folder = '.') {
-  for (const [name, text] of Object.entries(files)) {
-    const file = path.join(folder, name);
-    fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-    // A fixed name, such as redis.conf.new, could be that of an operator's file.
-    const temporary = `${file}.${randomBytes(6).toString('hex')}.new`;
-    try {
-      fs.writeFileSync(temporary, encode(text), { mode: name.endsWith('.sh') ? 0o700 : 0o600 });
-      fs.renameSync(temporary, file);
-    } finally {
-      fs.rmSync(temporary, { force: true });
-    }
-  }
-}
-
-/**
- * A bundle of CA certificates may have any size.
- * @param {string} name
- */
-const readBytes = (name) => (name.endsWith('.crt') ? fs.readFileSync(name) : readSettingsFile(name));
-
-/**
- * Throws if the file is too large, or is not text.
- * @param {string} name
- * @returns {string} as `setup` would write it, for example without a byte-order mark and with LF line ends
- */
-function readFile(name) {
-  const bytes = readBytes(name);
-  if (!isText(bytes)) {
-    throw new CommandLineError(
-      `${name} is ${describeEncoding(bytes)}. Save it as text in UTF-8, and run this command again.`
-    );
-  }
-
-  const text = decode(bytes)
-    .replace(/^\uFEFF/, '')
-    .replaceAll(bytes.includes('\n') ? '\r\n' : '\r', '\n');
-  return ['redis.conf', 'sentinel.conf'].includes(path.basename(name)) ? normalizeConf(text) : text;
-}
-
-/**
- * Rewrites a file of the current folder, if it exists.
- * @param {string} name
- * @param {(text: string) => string} change
- */
-function editFile(name, change) {
-  if (fs.existsSync(name)) writeFiles({ [name]: change(readFile(name)) });
-}
-
-/**
- * Rewrites a file as `readFile` returns it. A file that `readFile` refuses, or that has that form already, is left alone.
- * @param {string} name
- */
-function normalizeFile(name) {
-  const text = ifReadable(() => readFile(name));
-  if (text !== undefined && text !== decode(readBytes(name))) writeFiles({ [name]: text });
-}
-
-/**
- * @param {string} name of a file that `setup` or `move` has written
- * @param {string} field that it must have
- */
-function readJson(name, field) {
-  const text = readFile(name);
-  // The error of the parser would quote the file, which may have passwords.
-  const contents = ifReadable(() => JSON.parse(text));
-  if (!contents?.[field]) throw new CommandLineError(`${name} is damaged. Restore it from a backup.`);
-  return contents;
-}
 
 /**
  * @param {string} folder of a server
@@ -366,9 +254,3 @@ exports.INSTALL_PENDING_FILE = INSTALL_PENDING_FILE;
 exports.MASTER_NAME = MASTER_NAME;
 exports.ROTATION_FILE = ROTATION_FILE;
 exports.confPath = confPath;
-exports.editFile = editFile;
-exports.lineValue = lineValue;
-exports.normalizeFile = normalizeFile;
-exports.readFile = readFile;
-exports.setLines = setLines;
-exports.writeFiles = writeFiles;

@@ -9,7 +9,7 @@ const { toText } = require('../shared/address');
 const { ifReadable } = require('../shared/processes');
 const { collectTls } = require('../facts/tls');
 const { CommandLineError } = require('../terminal/command-line-error');
-const { readFile } = require('./folder');
+const { readFile } = require('./file-access');
 
 /** @typedef {import('./servers').Deployment} Deployment */
 /** @typedef {import('./folder').Server} Server */

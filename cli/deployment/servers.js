@@ -2,7 +2,8 @@
 
 const { toText } = require('../shared/address');
 const { CommandLineError } = require('../terminal/command-line-error');
-const { DeploymentFolder, readFile } = require('./folder');
+const { readFile } = require('./file-access');
+const { DeploymentFolder } = require('./folder');
 const { dial } = require('../connection/dial');
 const { replicationOf } = require('../connection/instance');
 const { KEY } = require('../facts/migration-progress');

@@ -5,15 +5,8 @@
 const { randomBytes } = require('node:crypto');
 const fs = require('node:fs');
 const { Refusal } = require('../deployment/servers');
-const {
-  INSTALL_PENDING_FILE,
-  MASTER_NAME,
-  ROTATION_FILE,
-  confPath,
-  editFile,
-  readFile,
-  writeFiles
-} = require('../deployment/folder');
+const { editFile, readFile, writeFiles } = require('../deployment/file-access');
+const { INSTALL_PENDING_FILE, MASTER_NAME, ROTATION_FILE, confPath } = require('../deployment/folder');
 const { KEY, USERS, connectionsOf, whoIs } = require('../facts/migration-progress');
 const { hashRuleOf } = require('../deployment/redis-conf');
 const { refuseOldLogins } = require('./old-logins');

@@ -62,7 +62,7 @@ const createCa = () =>
 /**
  * @param {import('../deployment/folder').Server} server
  * @param {KeyPair} ca
- * @returns {import('../deployment/folder').Files} a new key and certificate for its node and Sentinel
+ * @returns {import('../deployment/file-access').Files} a new key and certificate for its node and Sentinel
  */
 function certificateFiles({ host, folder }, ca) {
   const extensions = `authorityKeyIdentifier=keyid\nsubjectAltName=${isIP(host) ? 'IP' : 'DNS'}:${host}`;

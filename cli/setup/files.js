@@ -4,13 +4,14 @@
 
 const { isIP, isIPv6 } = require('node:net');
 const { toText } = require('../shared/address');
-const { MASTER_NAME, confPath, setLines } = require('../deployment/folder');
+const { MASTER_NAME, confPath } = require('../deployment/folder');
+const { setLines } = require('../deployment/lines');
 const { TLS_ABOVE } = require('../facts/migration-progress');
 const { certificateFiles, createCa } = require('./certificates');
 const { INSTALL_FOLDER, generatedFiles, withInstalledPaths } = require('./generated-files');
 const { template, withNewPasswords } = require('./template');
 
-/** @typedef {import('../deployment/folder').Files} Files */
+/** @typedef {import('../deployment/file-access').Files} Files */
 /** @typedef {import('../deployment/folder').Server} Server */
 /** @typedef {{servers: Server[], old?: import('../deployment/old-redis').Old, compose?: boolean, memory?: string}} Request */
 

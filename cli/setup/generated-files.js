@@ -2,11 +2,11 @@
 
 // The files that `setup --update` overwrites: scripts, systemd units, the proxy, and the copies of ca.crt.
 
-const { setLines } = require('../deployment/folder');
+const { setLines } = require('../deployment/lines');
 const { TLS_ABOVE } = require('../facts/migration-progress');
 const { template } = require('./template');
 
-/** @typedef {import('../deployment/folder').Files} Files */
+/** @typedef {import('../deployment/file-access').Files} Files */
 /** @typedef {import('../deployment/folder').Server} Server */
 
 /**

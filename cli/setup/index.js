@@ -5,13 +5,15 @@ const path = require('node:path');
 const { toText } = require('../shared/address');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { setVariables } = require('../connection/configuration');
-const { writeFiles } = require('../deployment/folder');
+const { writeFiles } = require('../deployment/file-access');
 const { describeOld, oldOptions } = require('../deployment/old-redis');
 const { say } = require('../terminal/say');
 const { oldAddressOf, serversOf } = require('./addresses');
 const { filesOf } = require('./files');
 const { printNextSteps } = require('./next-steps');
-const { renew, replace, update } = require('./update');
+const { renew } = require('./renew');
+const { replace } = require('./replace');
+const { update } = require('./update');
 
 const USAGE = `usage: redis-native setup SERVER SERVER SERVER [options]
        redis-native setup --update | --renew | --replace OLD NEW

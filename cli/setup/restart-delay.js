@@ -3,7 +3,9 @@
 // The compose.yaml of earlier builds restarts a crashed node at once, which erases its recent writes.
 
 const fs = require('node:fs');
-const { MASTER_NAME, confPath, lineValue, readFile, writeFiles } = require('../deployment/folder');
+const { readFile, writeFiles } = require('../deployment/file-access');
+const { MASTER_NAME, confPath } = require('../deployment/folder');
+const { lineValue } = require('../deployment/lines');
 const { startOfService } = require('./compose-file');
 const { template } = require('./template');
 

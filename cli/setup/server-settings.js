@@ -3,7 +3,7 @@
 // The settings in server.env that cannot be derived from other files, and so have to outlast an update.
 
 const fs = require('node:fs');
-const { readFile } = require('../deployment/folder');
+const { readFile } = require('../deployment/file-access');
 const { Refusal } = require('../deployment/servers');
 const { readSettingsFile } = require('../shared/settings-file');
 

@@ -4,7 +4,7 @@
 
 const { X509Certificate } = require('node:crypto');
 const fs = require('node:fs');
-const { readFile } = require('../deployment/folder');
+const { readFile } = require('../deployment/file-access');
 const { Refusal } = require('../deployment/servers');
 const { ifReadable } = require('../shared/processes');
 

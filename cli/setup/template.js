@@ -4,7 +4,7 @@ const { randomBytes } = require('node:crypto');
 const fs = require('node:fs');
 const path = require('node:path');
 
-/** @typedef {import('../deployment/folder').Files} Files */
+/** @typedef {import('../deployment/file-access').Files} Files */
 
 // The published CLI is a single file in another folder, so the path starts at the package's root.
 const TEMPLATES = path.join(require.resolve('../../package.json'), '../docs/operations');

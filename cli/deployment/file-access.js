@@ -1,0 +1,91 @@
+'use strict';
+
+// Reads and writes the files of a deployment folder.
+
+const { randomBytes } = require('node:crypto');
+const fs = require('node:fs');
+const path = require('node:path');
+const { ifReadable } = require('../shared/processes');
+const { readSettingsFile } = require('../shared/settings-file');
+const { CommandLineError } = require('../terminal/command-line-error');
+const { normalizeConf } = require('./redis-conf');
+const { decode, describeEncoding, encode, isText } = require('./text-encoding');
+
+/** @typedef {Record<string, string>} Files file contents by path */
+
+/**
+ * Writes files that only their owner can read. Each file is replaced atomically.
+ * @param {Files} files
+ * @param {string} [folder]
+ */
+function writeFiles(files, folder = '.') {
+  for (const [name, text] of Object.entries(files)) {
+    const file = path.join(folder, name);
+    fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
+    // A fixed name, such as redis.conf.new, could be that of an operator's file.
+    const temporary = `${file}.${randomBytes(6).toString('hex')}.new`;
+    try {
+      fs.writeFileSync(temporary, encode(text), { mode: name.endsWith('.sh') ? 0o700 : 0o600 });
+      fs.renameSync(temporary, file);
+    } finally {
+      fs.rmSync(temporary, { force: true });
+    }
+  }
+}
+
+/**
+ * A bundle of CA certificates may have any size.
+ * @param {string} name
+ */
+const readBytes = (name) => (name.endsWith('.crt') ? fs.readFileSync(name) : readSettingsFile(name));
+
+/**
+ * Throws if the file is too large, or is not text.
+ * @param {string} name
+ * @returns {string} as `setup` would write it, for example without a byte-order mark and with LF line ends
+ */
+function readFile(name) {
+  const bytes = readBytes(name);
+  if (!isText(bytes)) {
+    throw new CommandLineError(
+      `${name} is ${describeEncoding(bytes)}. Save it as text in UTF-8, and run this command again.`
+    );
+  }
+
+  const text = decode(bytes)
+    .replace(/^\uFEFF/, '')
+    .replaceAll(bytes.includes('\n') ? '\r\n' : '\r', '\n');
+  return ['redis.conf', 'sentinel.conf'].includes(path.basename(name)) ? normalizeConf(text) : text;
+}
+
+/**
+ * Rewrites a file of the current folder, if it exists.
+ * @param {string} name
+ * @param {(text: string) => string} change
+ */
+function editFile(name, change) {
+  if (fs.existsSync(name)) writeFiles({ [name]: change(readFile(name)) });
+}
+
+/**
+ * Rewrites a file as `readFile` returns it. A file that `readFile` refuses, or that has that form already, is left alone.
+ * @param {string} name
+ */
+function normalizeFile(name) {
+  const text = ifReadable(() => readFile(name));
+  if (text !== undefined && text !== decode(readBytes(name))) writeFiles({ [name]: text });
+}
+
+/**
+ * @param {string} name of a file that `setup` or `move` has written
+ * @param {string} field that it must have
+ */
+function readJson(name, field) {
+  const text = readFile(name);
+  // The error of the parser would quote the file, which may have passwords.
+  const contents = ifReadable(() => JSON.parse(text));
+  if (!contents?.[field]) throw new CommandLineError(`${name} is damaged. Restore it from a backup.`);
+  return contents;
+}
+
+module.exports = { editFile, normalizeFile, readFile, readJson, writeFiles };
