@@ -20,7 +20,8 @@ const COMMITS = [
   '3db34460f8cebfec34d0b1fe0e8f6c4dd12c1ffa',
   '74219117c44f75be305acc8bbc0b1e1749b30ff8',
   '039b8552966e8653a26d909b5a8e47f79704e08b',
-  'a90f1cbc769142744f9c9aafd93e0d62253cae1c'
+  'a90f1cbc769142744f9c9aafd93e0d62253cae1c',
+  '10ee9b3cc5dbc1f59d2c41f8f6d9455a1f146d37'
 ];
 
 /** @type {Map<string, string>} the folder of each commit that has been unpacked */

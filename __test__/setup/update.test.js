@@ -9,48 +9,16 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { createCa } = require('../../cli/setup/certificates');
-const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { LONG, longOnly } = require('../support/long-tests');
-const { inOneLine, runCommand } = require('../support/run-command');
-const { COMMITS, WITHOUT_DELAY, writeFolder } = require('./earlier-builds');
+const { COMMITS, WITHOUT_DELAY } = require('./earlier-builds');
+const { HOSTS, assertRefused, folderOf } = require('./edited-folder');
 
-const HOSTS = ['127.0.0.41', '127.0.0.42', '127.0.0.43'];
 const TEMPLATE = fs.readFileSync(path.join(__dirname, '../../docs/operations/compose.yaml'), 'utf8');
 const [DELAY] = /^ {4}entrypoint: .*\n {4}command: .*\n/m.exec(TEMPLATE);
 
 const sha256 = (text) => createHash('sha256').update(text).digest('hex');
 const hashed = (text) => text.replace(/ >(\w+)/g, (_, password) => ` #${sha256(password)}`);
 const fromWindows = (text) => `\uFEFF${text.replaceAll('\n', '\r\n')}`;
-
-function folderOf(commit, { compose = true } = {}) {
-  const cwd = temporaryFolder('update-');
-  writeFolder(commit, cwd, { hosts: HOSTS.map((host) => `${host}:1`), compose });
-  const read = (name) => fs.readFileSync(path.join(cwd, name), 'utf8');
-  const names = () =>
-    fs.readdirSync(cwd, { recursive: true }).filter((name) => fs.statSync(path.join(cwd, name)).isFile());
-
-  return {
-    cwd,
-    read,
-    contents: () => Object.fromEntries(names().map((name) => [name, read(name)])),
-    edit(pattern, change) {
-      for (const name of names().filter((one) => pattern.test(one)))
-        fs.writeFileSync(path.join(cwd, name), change(read(name)));
-    },
-    async setup(...args) {
-      const { code, stdout, stderr } = await runCommand(['setup', ...args], { cwd });
-      assert.doesNotMatch(stdout + stderr, /[\da-f]{48}/);
-      return { code, stdout, text: inOneLine(stdout + stderr) };
-    }
-  };
-}
-
-async function assertRefused({ contents, setup }, reason, args = ['--update']) {
-  const before = contents();
-  const { code, text } = await setup(...args);
-  assert.match(text, reason);
-  assert.deepEqual([code, contents()], [2, before]);
-}
 
 describe('setup --update and the restart delay', () => {
   for (const commit of COMMITS) {
