@@ -145,6 +145,35 @@ describe('redis-native swap --vendor', () => {
     assert.deepEqual(filesOf(dir), original);
   });
 
+  for (const own of ['vendor/before-redis-native.tgz', 'vendor/package']) {
+    it(`keeps the app's own helpers in ${own}, so that --undo can return to them`, async () => {
+      const manifest = `{"dependencies":{"${HELPERS}":"file:${own}"}}`;
+      const dir = makeApp(`own-${path.basename(own, '.tgz')}`, { 'package.json': manifest });
+      const pack = `mkdir -p vendor/package; cd vendor; echo '{"name":"${HELPERS}"}' > package/package.json
+        tar -czf before-redis-native.tgz package`;
+      execFileSync('sh', ['-ec', pack], { cwd: dir });
+      const original = filesOf(dir);
+
+      await swap(dir, '--vendor', tarball);
+      await swap(dir, '--undo', '--spec', `file:${own}`);
+      assert.deepEqual(filesOf(dir), original);
+    });
+  }
+
+  for (const [what, file, others] of [
+    ['in a subfolder', 'vendor/own/ours.tgz', {}],
+    ['that another dependency needs', 'vendor/ours.tgz', { direct: 'file:./vendor/ours.tgz' }]
+  ]) {
+    it(`--undo keeps a tarball of this package ${what}`, async () => {
+      const dependencies = { [HELPERS]: `file:${file}`, ...others };
+      const dir = makeApp(what, { 'package.json': JSON.stringify({ dependencies }) });
+      fs.cpSync(tarball, path.join(dir, file));
+
+      await swap(dir, '--undo');
+      assert.ok(fs.existsSync(path.join(dir, file)));
+    });
+  }
+
   /**
    * The entries that an install leaves in each lock file.
    * @type {Record<string, [others: string, ours: string]>}

@@ -29,8 +29,10 @@ const {
   hasOtherFiles,
   isNew,
   isSwapped,
+  pathOf,
   removeFile,
   specOf,
+  storedTarball,
   systemsIn,
   systemsOfSpec,
   vendored,
@@ -47,7 +49,7 @@ const {
  * @typedef {object} Plan
  * @property {Edit[]} edits
  * @property {string[]} warnings what the user has to check or change by hand
- * @property {string[]} removed the tarballs in vendor/ that are no longer referenced
+ * @property {string[]} removed this package's tarballs in vendor/ that are no longer referenced
  * @property {string} [added] the tarball to copy to vendor/
  * @property {string[]} systems the platforms that the tarball supports
  * @property {{section: string, range: string}[]} pins the overrides that the user wrote
@@ -140,8 +142,14 @@ function planChange(dir, { undo, spec, vendor }) {
   }
 
   // Remove the tarballs that are no longer referenced, and adapt the images.
-  const kept = new Set(ranges.map((range) => vendored(dir, range)));
-  const removed = entries.flatMap(({ range }) => vendored(dir, range) ?? []).filter((old) => !kept.has(old));
+  const { dependencies, devDependencies, optionalDependencies } = parse(edited);
+  const specs = [dependencies, devDependencies, optionalDependencies].flatMap((all) =>
+    Object.values(all ?? {})
+  );
+  const kept = new Set([...ranges, ...specs].map((range) => pathOf(dir, String(range))));
+  const removed = entries
+    .flatMap(({ range }) => storedTarball(dir, range) ?? [])
+    .filter((old) => !kept.has(old));
   const workspace = edits.find((edit) => path.basename(edit.file) === WORKSPACE_FILE);
   const images =
     vendor || edits.length > 0

@@ -119,6 +119,20 @@ const vendored = (dir, spec) =>
   spec.startsWith(PREFIX) ? path.join(dir, spec.slice('file:'.length)) : undefined;
 
 /**
+ * `swap --vendor` stores only tarballs of this package, directly in vendor/. Anything else there belongs to the app.
+ * @param {string} dir of the app
+ * @param {string} spec
+ * @returns {string | undefined} the file that it names, if that is such a tarball, or was before it went missing
+ */
+function storedTarball(dir, spec) {
+  const file = vendored(dir, spec);
+  if (!file || file !== targetOf(dir, file)) return undefined;
+
+  const stats = fs.lstatSync(file, { throwIfNoEntry: false });
+  return !stats || (stats.isFile() && systemsOfSpec(dir, spec).length > 0) ? file : undefined;
+}
+
+/**
  * @param {string} dir of the app
  * @param {string} file
  * @returns {string} its path in vendor/
@@ -157,7 +171,8 @@ function isNew(dir, file) {
 function removeFile(file) {
   fs.rmSync(file, { force: true });
   const folder = path.dirname(file);
-  if (fs.existsSync(folder) && fs.readdirSync(folder).length === 0) fs.rmdirSync(folder);
+  const isRealFolder = fs.lstatSync(folder, { throwIfNoEntry: false })?.isDirectory();
+  if (isRealFolder && fs.readdirSync(folder).length === 0) fs.rmdirSync(folder);
 }
 
 /**
@@ -195,8 +210,10 @@ module.exports = {
   isIgnored,
   isNew,
   isSwapped,
+  pathOf,
   removeFile,
   specOf,
+  storedTarball,
   systemsIn,
   systemsOfSpec,
   vendored,
