@@ -267,8 +267,8 @@ describe('setup and a damaged source', () => {
   it('restores an emptied server.env from the others, and does not guess if all are empty', async () => {
     const folder = folderOf(COMMITS.at(-1));
     folder.edit(/server\.env/, (text) => text.replace('ACCOUNT=redis', 'export ACCOUNT="valkey" # ours'));
-    folder.edit(/41.server\.env/, () => '');
-    folder.edit(/42.server\.env/, () => Buffer.alloc(300));
+    folder.edit(/42.server\.env/, () => '');
+    folder.edit(/41.server\.env/, () => Buffer.alloc(300));
     assert.equal((await folder.setup('--update')).code, 0);
     assert.match(
       folder.read(`${HOSTS[0]}/server.env`),
@@ -307,6 +307,20 @@ describe('setup and an edit in a generated file', () => {
 
     const { text } = await setup('--replace', HOSTS[1], '127.0.0.44');
     assert.match(text, /127\.0\.0\.44 needs \/opt\/redis\/bin\/redis-server/);
+  });
+
+  it('corrects PROGRAM together with a mistyped ACCOUNT, but keeps an own one in /usr/bin', async () => {
+    const { edit, read, setup } = folderOf(COMMITS.at(-1), { compose: false });
+    edit(/43.server\.env/, (text) => text.replace('/redis-server', '/valkey8-server'));
+    for (const account of ['valky', 'valkey']) {
+      edit(/41.server\.env/, (text) => text.replace(/(?<=^ACCOUNT=).*/m, account));
+      assert.equal((await setup('--update')).code, 0);
+    }
+
+    const programs = HOSTS.map(
+      (host) => /^ExecStart=\/usr\/bin\/(\S+)/m.exec(read(`${host}/redis-node.service`))[1]
+    );
+    assert.deepEqual(programs, ['valkey-server', 'valkey-server', 'valkey8-server']);
   });
 
   for (const args of [['--update'], ...longOnly(['--renew'], ['--replace', HOSTS[1], '127.0.0.44'])]) {

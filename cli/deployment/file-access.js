@@ -59,6 +59,16 @@ function readFile(name) {
 }
 
 /**
+ * @param {string} file a generated shell script, such as server.env
+ * @returns {string} empty if the file is missing, or if a crash has left no setting in it in any encoding
+ */
+function readScript(file) {
+  if (!fs.existsSync(file)) return '';
+  const hasSettings = /[A-Z]{4}=/.test(readSettingsFile(file).toString('latin1').replaceAll('\0', ''));
+  return hasSettings ? readFile(file) : '';
+}
+
+/**
  * Rewrites a file of the current folder, if it exists.
  * @param {string} name
  * @param {(text: string) => string} change
@@ -88,4 +98,4 @@ function readJson(name, field) {
   return contents;
 }
 
-module.exports = { editFile, normalizeFile, readFile, readJson, writeFiles };
+module.exports = { editFile, normalizeFile, readFile, readJson, readScript, writeFiles };

@@ -8,7 +8,7 @@ const fs = require('node:fs');
 const { toText } = require('../shared/address');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { TLS_ABOVE } = require('../facts/migration-progress');
-const { editFile, readFile, readJson, writeFiles } = require('./file-access');
+const { editFile, readFile, readJson, readScript, writeFiles } = require('./file-access');
 const { lineValue, setLines } = require('./lines');
 const { acceptedPassword, wordsOf } = require('./redis-conf');
 
@@ -139,9 +139,11 @@ class DeploymentFolder {
     const { folder } = this.servers[0];
     const linesOf = (/** @type {string} */ name) => (fs.existsSync(name) ? readFile(name).split('\n') : []);
     const candidates = [
-      ...['app.env', 'operator.env', `${folder}/server.env`]
-        .flatMap(linesOf)
-        .map((line) => line.replace('=', ' ')),
+      ...[
+        ...linesOf('app.env'),
+        ...linesOf('operator.env'),
+        ...readScript(`${folder}/server.env`).split('\n')
+      ].map((line) => line.replace('=', ' ')),
       ...[confPath(folder, 'redis'), confPath(folder, 'sentinel')]
         .flatMap(linesOf)
         .filter((line) => USES_PASSWORD.test(line))

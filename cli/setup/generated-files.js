@@ -22,6 +22,9 @@ const { template } = require('./template');
 /** Where server.sh installs. The old Redis may use /etc/redis and /var/lib/redis. */
 const INSTALL_FOLDER = '/etc/jambonz-redis';
 
+/** @param {string} account */
+const packagedProgramOf = (account) => `/usr/bin/${account}-server`;
+
 /**
  * Changes the paths of a template to those of an installation with systemd.
  * @param {string} text
@@ -84,7 +87,7 @@ function haproxyConf(layout) {
  */
 function serverFiles(layout, server, ca) {
   const { servers, compose, flavour, version } = layout;
-  const program = layout.programs?.[server.folder] ?? `/usr/bin/${flavour}-server`;
+  const program = layout.programs?.[server.folder] ?? packagedProgramOf(flavour);
   const settings = {
     PROGRAM: program,
     ACCOUNT: flavour,
@@ -139,4 +142,4 @@ function generatedFiles(layout, ca) {
   return files;
 }
 
-module.exports = { INSTALL_FOLDER, generatedFiles, withInstalledPaths };
+module.exports = { INSTALL_FOLDER, generatedFiles, packagedProgramOf, withInstalledPaths };

@@ -3,24 +3,13 @@
 // The settings in server.env that cannot be derived from other files, and so have to outlast an update.
 
 const fs = require('node:fs');
-const { readFile } = require('../deployment/file-access');
+const { readFile, readScript } = require('../deployment/file-access');
+const { lineValue } = require('../deployment/lines');
 const { Refusal } = require('../deployment/servers');
-const { readSettingsFile } = require('../shared/settings-file');
+const { ifReadable } = require('../shared/processes');
+const { packagedProgramOf } = require('./generated-files');
 
 /** @typedef {import('./generated-files').Layout} Layout */
-
-/** The path in a package, which follows ACCOUNT. */
-const PACKAGED_PROGRAM = /^\/usr\/bin\/(?:redis|valkey)-server$/;
-
-/**
- * @param {string} file
- * @returns {string} empty if the file is missing, or if a crash has left no setting in it in any encoding
- */
-function readScript(file) {
-  if (!fs.existsSync(file)) return '';
-  const hasSettings = /[A-Z]{4}=/.test(readSettingsFile(file).toString('latin1').replaceAll('\0', ''));
-  return hasSettings ? readFile(file) : '';
-}
 
 /**
  * @param {string} file a shell script
@@ -34,10 +23,16 @@ function variableIn(file, name) {
   return /^[^=]*=(["']?)([\w./+@-]+)\1(?:\s+#.*|\s*)$/.exec(assignments?.at(-1) ?? '')?.[2];
 }
 
-/** @param {string} file */
-function ownProgramIn(file) {
-  const program = variableIn(file, 'PROGRAM');
-  return program?.startsWith('/') && !PACKAGED_PROGRAM.test(program) ? program : undefined;
+/**
+ * @param {string} folder of a server
+ * @returns {string | undefined} its PROGRAM, unless that was derived from an ACCOUNT, which may have been mistyped
+ */
+function ownProgramIn(folder) {
+  const program = variableIn(`${folder}/server.env`, 'PROGRAM');
+  // The unit still has the account of the last update.
+  const lastAccount = ifReadable(() => lineValue(readFile(`${folder}/redis-node.service`), 'User='));
+  const derived = ['redis', 'valkey', lastAccount ?? []].flat().map(packagedProgramOf);
+  return program?.startsWith('/') && !derived.includes(program) ? program : undefined;
 }
 
 /**
@@ -55,7 +50,7 @@ function readServerSettings(servers) {
   return {
     flavour: variableIn(source ?? script, 'ACCOUNT') ?? 'redis',
     version: variableIn(source ?? script, 'VERSION'),
-    programs: Object.fromEntries(servers.map(({ folder }, i) => [folder, ownProgramIn(files[i])]))
+    programs: Object.fromEntries(servers.map(({ folder }) => [folder, ownProgramIn(folder)]))
   };
 }
 
