@@ -13,23 +13,81 @@ const { decode, describeEncoding, encode, isText } = require('./text-encoding');
 
 /** @typedef {Record<string, string>} Files file contents by path */
 
+/** @param {string} file */
+const isLink = (file) => fs.lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink();
+
 /**
- * Writes files that only their owner can read. Each file is replaced atomically.
+ * @param {string} file
+ * @returns {string} the path to which its symbolic links lead. Only the folder of that path has to exist
+ */
+function targetOf(file) {
+  // This also throws for a loop of links.
+  const stats = fs.statSync(file, { throwIfNoEntry: false });
+  if (stats && !stats.isFile()) throw new Error('it is not a regular file');
+
+  const folder = fs.realpathSync(path.dirname(file));
+  return isLink(file)
+    ? targetOf(path.resolve(folder, fs.readlinkSync(file)))
+    : path.join(folder, path.basename(file));
+}
+
+/**
+ * Writes the next contents of a file beside it.
+ * @param {string} temporary
+ * @param {string} file
+ * @param {Buffer} bytes
+ */
+function writeTemporary(temporary, file, bytes) {
+  fs.writeFileSync(temporary, bytes, { mode: file.endsWith('.sh') ? 0o700 : 0o600 });
+  if (!isLink(file) || !fs.existsSync(file)) return;
+
+  // Other accounts may read the target of a link, as apps do with app.env.
+  const { uid, gid, mode } = fs.statSync(file);
+  fs.chownSync(temporary, uid, gid);
+  fs.chmodSync(temporary, mode);
+}
+
+/**
+ * Writes files that only their owner can read. Each file is replaced atomically, and none before all have been written.
+ * A symbolic link stays, and its target keeps its owner and permissions.
  * @param {Files} files
  * @param {string} [folder]
  */
 function writeFiles(files, folder = '.') {
-  for (const [name, text] of Object.entries(files)) {
-    const file = path.join(folder, name);
+  // A fixed name, such as redis.conf.new, could be that of an operator's file.
+  const suffix = `.${randomBytes(6).toString('hex')}.new`;
+  /** @type {Map<string, string>} the first name that leads to each target */
+  const names = new Map();
+  /** @type {Set<string>} */
+  const changed = new Set();
+
+  /** @param {string} name */
+  function prepare(name) {
+    const [file, bytes] = [path.join(folder, name), encode(files[name])];
     fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-    // A fixed name, such as redis.conf.new, could be that of an operator's file.
-    const temporary = `${file}.${randomBytes(6).toString('hex')}.new`;
-    try {
-      fs.writeFileSync(temporary, encode(text), { mode: name.endsWith('.sh') ? 0o700 : 0o600 });
-      fs.renameSync(temporary, file);
-    } finally {
-      fs.rmSync(temporary, { force: true });
+    const target = targetOf(file);
+    const first = names.get(target) ?? name;
+    if (files[first] !== files[name])
+      throw new Error(`it is the same file as ${first}, but needs other contents`);
+    names.set(target, first);
+
+    // The target of a link may be read-only.
+    if (changed.has(target) || (isLink(file) && ifReadable(() => readBytes(file).equals(bytes)))) return;
+    changed.add(target);
+    writeTemporary(target + suffix, file, bytes);
+  }
+
+  try {
+    for (const name of Object.keys(files)) {
+      try {
+        prepare(name);
+      } catch (error) {
+        throw new CommandLineError(`Cannot write ${name}: ${/** @type {Error} */ (error).message}`);
+      }
     }
+    for (const target of changed) fs.renameSync(target + suffix, target);
+  } finally {
+    for (const target of changed) fs.rmSync(target + suffix, { force: true });
   }
 }
 

@@ -6,7 +6,7 @@ const { X509Certificate, createPrivateKey } = require('node:crypto');
 const fs = require('node:fs');
 const { ifReadable } = require('../shared/processes');
 const { Refusal } = require('../deployment/servers');
-const { editFile, readFile, writeFiles } = require('../deployment/file-access');
+const { readFile, writeFiles } = require('../deployment/file-access');
 const { INSTALL_PENDING_FILE } = require('../deployment/folder');
 const { SERVER_DAYS, certificateFiles, createCa } = require('./certificates');
 const { CA_FILE } = require('./files');
@@ -48,8 +48,7 @@ async function renew() {
   if (!fs.existsSync('ca.key')) {
     // Everybody has to trust the new CA before a server presents a certificate from it.
     const ca = createCa();
-    editFile('ca.crt', (earlierCas) => ca.crt + earlierCas);
-    writeFiles({ 'ca.key': ca.key, [INSTALL_PENDING_FILE]: NEW_CA });
+    writeFiles({ 'ca.crt': ca.crt + readFile('ca.crt'), 'ca.key': ca.key, [INSTALL_PENDING_FILE]: NEW_CA });
     folder.addRevision('new CA');
     await refresh(differing);
     return (
