@@ -56,3 +56,20 @@ it('setup does not replace a target that is no regular file', async () => {
   link(folder, 'proxy/proxy.sh', '../pipe');
   await assertRefused(folder, /proxy\/proxy\.sh: it is not a regular file/);
 });
+
+it('servers.sh uploads the targets of links', async () => {
+  const { cwd, setup } = linkedFolder();
+  await setup('--update');
+  const host = temporaryFolder('uploads-');
+  const ssh = `#!/bin/sh
+    cd "$(mktemp -d ${host}/XXXXXX)" && tar -xf - && if [ -f deployment.tar ]; then tar -xf deployment.tar; fi`;
+  fs.writeFileSync(path.join(host, 'ssh'), ssh, { mode: 0o700 });
+
+  execFileSync('sh', ['servers.sh', 'proxy', HOSTS[0]], {
+    cwd,
+    env: { PATH: `${host}:${process.env.PATH}` }
+  });
+  const uploaded = (type) => execFileSync('find', [host, '-type', type], { encoding: 'utf8' });
+  assert.equal(uploaded('l'), '');
+  for (const name of ['app.env', 'redis.key', 'haproxy.cfg']) assert.ok(uploaded('f').includes(name), name);
+});

@@ -41,9 +41,9 @@ upload_server() { # SERVER ACTION
   [ -d "./$1" ] || fail "$1 is not a server of this deployment: $SERVERS. For a new address, use redis-native setup --replace."
   # Each server keeps a copy of this folder without the private keys, in case the folder is lost.
   # shellcheck disable=SC2046,SC2086 # lists of names
-  tar -cf "$temporary/deployment.tar" --exclude '*.key' --exclude redis.crt \
+  tar -chf "$temporary/deployment.tar" --exclude '*.key' --exclude redis.crt \
     .gitignore ca.crt servers.sh proxy ./*.env $SERVERS $(ls proxies move.json passwords.json 2>/dev/null)
-  tar -cf - -C "./$1" . -C "$temporary" deployment.tar | run_uploaded "$1" server.sh "$2"
+  tar -chf - -C "./$1" . -C "$temporary" deployment.tar | run_uploaded "$1" server.sh "$2"
 }
 
 fetch_command() { # SERVER
@@ -95,7 +95,7 @@ perform() { # ACTION HOST
   install) upload_server "$2" 'install --checked-later' && installed="$installed $2" ;;
   proxy)
     proxy_hosts | grep -qxF "$2" || echo "$2" >>proxies
-    tar -C proxy -cf - . | run_uploaded "$2" proxy.sh install
+    tar -C proxy -chf - . | run_uploaded "$2" proxy.sh install
     ;;
   stop-proxy)
     ssh -n "$2" sudo sh /etc/jambonz-redis-proxy/proxy.sh stop || return
