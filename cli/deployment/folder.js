@@ -8,6 +8,7 @@ const fs = require('node:fs');
 const { toText } = require('../shared/address');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { TLS_ABOVE } = require('../facts/migration-progress');
+const { sentinelsIn } = require('./env-file');
 const { editFile, readFile, readJson, readScript, writeFiles } = require('./file-access');
 const { lineValue, setLines } = require('./lines');
 const { acceptedPassword, wordsOf } = require('./redis-conf');
@@ -87,7 +88,7 @@ const tlsPortIn = (file) => Number(checkedSetting(file, 'tls-port', /^[1-9]\d*$/
  * @param {Server[]} servers
  */
 function refuseCopies(servers) {
-  const sentinels = new Set(lineValue(readFile('app.env'), 'JAMBONES_REDIS_SENTINELS=')?.split(','));
+  const sentinels = new Set(sentinelsIn(readFile('app.env')));
   const copy = servers.find(({ folder, host, port }) => folder !== host && folder !== `${host}-${port}`);
   if (!copy || servers.length <= sentinels.size) return;
   throw new CommandLineError(
@@ -171,6 +172,13 @@ class DeploymentFolder {
       const name = `${folder}/revisions`;
       writeFiles({ [name]: (fs.existsSync(name) ? readFile(name) : '') + revision });
     }
+  }
+
+  /** @param {string} change as it was passed to `addRevision` */
+  hasRevision(change) {
+    return this.servers
+      .map(({ folder }) => `${folder}/revisions`)
+      .some((name) => fs.existsSync(name) && readFile(name).includes(` ${change} `));
   }
 
   /** @returns {Rotation | undefined} the change of passwords that is in progress */

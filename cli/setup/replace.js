@@ -6,7 +6,8 @@ const fs = require('node:fs');
 const { isIP } = require('node:net');
 const { toText } = require('../shared/address');
 const { Refusal } = require('../deployment/servers');
-const { editFile, writeFiles } = require('../deployment/file-access');
+const { sentinelsIn } = require('../deployment/env-file');
+const { readFile, writeFiles } = require('../deployment/file-access');
 const { DeploymentFolder, confPath } = require('../deployment/folder');
 const { setLines } = require('../deployment/lines');
 const { say } = require('../terminal/say');
@@ -17,6 +18,48 @@ const { currentFolder, inspectFolder, refresh, withDeployment } = require('./ref
 const { checkCaIsDistributed, readCa } = require('./renew');
 
 /** @import { Deployment } from '../deployment/servers' */
+/** @import { Files } from '../deployment/file-access' */
+
+/**
+ * @param {string} host
+ * @returns {string} how an address of that host begins. Names are not case-sensitive
+ */
+const prefixOf = (host) => toText({ host, port: '' }).toLowerCase();
+
+/**
+ * @param {string} oldHost
+ * @param {string} newHost
+ * @returns {Files} the apps' env files with the new address
+ */
+function envFilesWith(oldHost, newHost) {
+  const prefix = prefixOf(oldHost).replace(/\W/g, '\\$&');
+  const address = new RegExp(`([=,][ \\t"'\`]*)${prefix}`, 'gi');
+  return Object.fromEntries(
+    ['app.env', 'tls.env', 'plain.env']
+      .filter((name) => fs.existsSync(name))
+      .map((name) => [
+        name,
+        readFile(name).replace(address, (_, start) => start + toText({ host: newHost, port: '' }))
+      ])
+  );
+}
+
+/**
+ * @param {Files} envFiles from `envFilesWith`
+ * @param {string} oldHost
+ * @param {string} newHost
+ */
+function checkSentinelLists(envFiles, oldHost, newHost) {
+  for (const [name, text] of Object.entries(envFiles)) {
+    const sentinels = sentinelsIn(text);
+    if (sentinels.length === 0 && name !== 'app.env') continue;
+    if (sentinels.some((address) => address.toLowerCase().startsWith(prefixOf(newHost)))) continue;
+    throw new Refusal(
+      `JAMBONES_REDIS_SENTINELS in ${name} has no address ${prefixOf(oldHost)}PORT to replace. ` +
+        `List the Sentinel of ${newHost} there with its port, and run this command again.`
+    );
+  }
+}
 
 /**
  * @param {Deployment} deployment
@@ -27,8 +70,11 @@ async function changeHost(deployment, oldHost, newHost) {
   const { servers } = deployment.folder;
   const server = servers.find(({ folder }) => folder === oldHost);
   const isTaken = servers.some(({ folder }) => folder === newHost);
-  // An earlier run has already renamed the folder.
-  if (!server && isTaken) return;
+  const revision = `${newHost} replaces ${oldHost}`;
+  const envFiles = envFilesWith(oldHost, newHost);
+  // An earlier run has already renamed the folder. If that was an earlier build, it may have missed an address.
+  if (!server && isTaken && deployment.folder.hasRevision(revision)) return writeFiles(envFiles);
+
   if (!server)
     throw new Refusal(
       `${oldHost} is not a server of this deployment:`,
@@ -43,25 +89,22 @@ async function changeHost(deployment, oldHost, newHost) {
     throw new Refusal('The new address must be of the same kind as the old one: a name, IPv4 or IPv6.');
   }
 
+  checkSentinelLists(envFiles, oldHost, newHost);
   if (!fs.existsSync('ca.key')) throw new Refusal('ca.key is missing. Run redis-native setup --renew first.');
   checkCaIsDistributed();
   if ((await deployment.tryConnect({ host: oldHost, port: server.port })).instance) {
     throw new Refusal(`${oldHost} is still running. Stop it first:`, [`./servers.sh stop ${oldHost}`]);
   }
 
-  // Write the new address into the server's files and the apps' variables.
-  writeFiles(certificateFiles({ ...server, host: newHost }, readCa()));
-  editFile(confPath(oldHost, 'redis'), (text) => setLines(text, { 'replica-announce-ip': newHost }));
-  editFile(confPath(oldHost, 'sentinel'), (text) => setLines(text, { 'sentinel announce-ip': newHost }));
+  const [redisConf, sentinelConf] = [confPath(oldHost, 'redis'), confPath(oldHost, 'sentinel')];
+  writeFiles({
+    ...certificateFiles({ ...server, host: newHost }, readCa()),
+    [redisConf]: setLines(readFile(redisConf), { 'replica-announce-ip': newHost }),
+    [sentinelConf]: setLines(readFile(sentinelConf), { 'sentinel announce-ip': newHost }),
+    ...envFiles
+  });
 
-  const [oldPrefix, newPrefix] = [oldHost, newHost].map((host) => toText({ host, port: '' }));
-  const replaceAddress = (/** @type {string} */ address) =>
-    address.startsWith(oldPrefix) ? address.replace(oldPrefix, newPrefix) : address;
-  for (const name of ['app.env', 'tls.env', 'plain.env']) {
-    editFile(name, (text) => text.replace(/(?<=[=,])[^=,\s]+/g, replaceAddress));
-  }
-
-  deployment.folder.addRevision(`${newHost} replaces ${oldHost}`);
+  deployment.folder.addRevision(revision);
   // The rename comes last, so an interrupted run can be repeated.
   fs.renameSync(oldHost, newHost);
 }

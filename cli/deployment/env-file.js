@@ -1,0 +1,60 @@
+'use strict';
+
+// The syntax of app.env and similar files. The shell, systemd, Docker and Node.js read them, with different rules for quotes.
+
+const SHELL_PART = /'[^'\n]*'|"(?:\\.|[^"\\\n])*"|\\.|[^ \t-\r'"\\;]/g;
+/** HAProxy has the same quotes. */
+const SHELL_WORD = new RegExp(`^(?:${SHELL_PART.source})+(?![^ \\t;])`);
+
+/** @param {string} part of a shell word */
+function unquoted(part) {
+  if (part.startsWith("'")) return part.slice(1, -1);
+  if (part.startsWith('"')) return part.slice(1, -1).replace(/\\(["\\$`])/g, '$1');
+  return part.replace(/^\\/, '');
+}
+
+/**
+ * @param {string} rest of a line, from the start of a value
+ * @returns {{written: string, value: string}[]} each beginning of it that one of those programs takes for the value
+ */
+function readingsOf(rest) {
+  const [word = ''] = SHELL_WORD.exec(rest) ?? [];
+  const [quotation = '', , quoted = ''] = /^(["'`])(.*?)\1(?![^ \t])/s.exec(rest) ?? [];
+  const literal = rest.split(/[ \t]#/)[0].replace(/(?<![ \t])[ \t]+$/, '');
+  return [
+    { written: word, value: word.replace(SHELL_PART, unquoted) },
+    { written: quotation, value: quoted },
+    { written: literal, value: literal }
+  ].filter(({ written }) => written);
+}
+
+/**
+ * @param {string} text of an env file, or of haproxy.cfg
+ * @param {string} name a pattern
+ * @returns {string[]} the rest of each line that sets such a variable, from the start of its value
+ */
+function assignmentsIn(text, name) {
+  const line = new RegExp(
+    `^[ \\t]*(?:(?:export[ \\t]+)?${name}[ \\t]*=|setenv ${name} )[ \\t]*([^\\n]*)`,
+    'gm'
+  );
+  return [...text.matchAll(line)].map(([, rest]) => rest);
+}
+
+/**
+ * @param {string} text
+ * @param {string} name
+ * @returns {string[]} the readings of the variable's last value; none if it is missing or empty
+ */
+const valuesOf = (text, name) => readingsOf(assignmentsIn(text, name).at(-1) ?? '').map(({ value }) => value);
+
+/**
+ * @param {string} text
+ * @returns {string[]} the addresses in JAMBONES_REDIS_SENTINELS
+ */
+function sentinelsIn(text) {
+  const list = assignmentsIn(text, 'JAMBONES_REDIS_SENTINELS').at(-1) ?? '';
+  return list.split('#')[0].match(/[^\s,"'`]+/g) ?? [];
+}
+
+module.exports = { assignmentsIn, readingsOf, sentinelsIn, valuesOf };
