@@ -8,10 +8,10 @@ const fs = require('node:fs');
 const { toText } = require('../shared/address');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { TLS_ABOVE } = require('../facts/migration-progress');
-const { sentinelsIn } = require('./env-file');
+const { assignmentsIn, readingsOf, sentinelsIn } = require('./env-file');
 const { editFile, readFile, readJson, readScript, writeFiles } = require('./file-access');
 const { lineValue, setLines } = require('./lines');
-const { acceptedPassword, wordsOf } = require('./redis-conf');
+const { USES_PASSWORD, acceptedPassword, wordsOf } = require('./redis-conf');
 
 /** @typedef {import('../shared/types').Address} Address */
 
@@ -43,8 +43,6 @@ const MASTER_NAME = 'mymaster';
 const INSTALL_PENDING_FILE = 'install-pending';
 /** Holds the rotation between the two steps of `move passwords`, so that a repeated step uses the same passwords. */
 const ROTATION_FILE = 'passwords.json';
-/** The directives with which one server logs in to another. */
-const USES_PASSWORD = /^(?:masterauth|sentinel \w+-pass) /;
 
 /**
  * @param {string} folder of a server
@@ -139,16 +137,17 @@ class DeploymentFolder {
   passwords(kind) {
     const { folder } = this.servers[0];
     const linesOf = (/** @type {string} */ name) => (fs.existsSync(name) ? readFile(name).split('\n') : []);
+    const variables = [...linesOf('app.env'), ...linesOf('operator.env'), readScript(`${folder}/server.env`)];
     const candidates = [
-      ...[
-        ...linesOf('app.env'),
-        ...linesOf('operator.env'),
-        ...readScript(`${folder}/server.env`).split('\n')
-      ].map((line) => line.replace('=', ' ')),
+      // A line that is commented out may still have the password.
+      ...assignmentsIn(variables.join('\n'), '(?:# *)?\\w+')
+        .flatMap(readingsOf)
+        .map(({ value }) => value),
       ...[confPath(folder, 'redis'), confPath(folder, 'sentinel')]
         .flatMap(linesOf)
         .filter((line) => USES_PASSWORD.test(line))
-    ].flatMap(wordsOf);
+        .flatMap(wordsOf)
+    ];
 
     const users = linesOf(confPath(folder, kind)).filter((line) => line.startsWith('user '));
     // Where the server accepts a repeated user, the last line replaces the others.

@@ -11,6 +11,9 @@ const { createHash } = require('node:crypto');
 const WORD = /[^ \t-\r"']*(?:"(?:\\.|[^"\\])*"|'(?:\\'|[^'])*')(?![^ \t-\r])|[^ \t-\r]+/gs;
 const DIRECTIVE = /(?<=^|[\r\n])[ \t]*["']?[a-z][^\r\n]*/gi;
 
+/** The directives with which one server logs in to another. */
+const USES_PASSWORD = /^(?:masterauth|sentinel \w+-pass) /;
+
 /** @type {Record<string, string>} */
 const CONTROL_CHARACTERS = { a: '\x07', b: '\b', n: '\n', r: '\r', t: '\t' };
 
@@ -47,6 +50,13 @@ function unquoted(word) {
  * @returns {string[]}
  */
 const wordsOf = (line) => (line.match(WORD) ?? []).map(unquoted);
+
+/**
+ * @param {string} line
+ * @param {(word: string, isLast: boolean) => string | undefined} replacementOf gets each word without its quotation marks
+ */
+const replaceWords = (line, replacementOf) =>
+  line.replace(WORD, (word, at) => replacementOf(unquoted(word), at + word.length === line.length) ?? word);
 
 /**
  * Spells each directive as `setup` does, which is also what the scripts on the servers expect: in lower case, without
@@ -87,4 +97,4 @@ function acceptedPassword(rules, candidates) {
   });
 }
 
-module.exports = { acceptedPassword, hashRuleOf, normalizeConf, wordsOf };
+module.exports = { USES_PASSWORD, acceptedPassword, hashRuleOf, normalizeConf, replaceWords, wordsOf };
