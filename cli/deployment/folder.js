@@ -28,7 +28,8 @@ const { USES_PASSWORD, acceptedPassword, wordsOf } = require('./redis-conf');
  * @typedef {object} State
  * @property {Address} master as the nodes announce it
  * @property {boolean} isTlsOnly
- * @property {boolean} allowsFailover
+ * @property {boolean} allowsFailover false until `move lock`
+ * @property {Server[]} neverPromoted the servers whose node reports replica-priority 0
  * @property {boolean} isMigrating whether the old Redis is still part of the deployment
  */
 
@@ -80,6 +81,19 @@ const hostIn = (file) => checkedSetting(file, 'replica-announce-ip', /^[^\s#]+$/
 
 /** @param {string} file */
 const tlsPortIn = (file) => Number(checkedSetting(file, 'tls-port', /^[1-9]\d*$/, 'a port number'));
+
+/** @param {Server} server */
+const hasPriorityZero = ({ folder }) =>
+  lineValue(readFile(confPath(folder, 'redis')), 'replica-priority ') === '0';
+
+/**
+ * @param {Server[]} servers
+ * @param {number} priority
+ */
+function setPriority(servers, priority) {
+  for (const { folder } of servers)
+    editFile(confPath(folder, 'redis'), (text) => setLines(text, { 'replica-priority': priority }));
+}
 
 /**
  * A copy of a server's folder would count as another server. A folder that was only renamed is accepted.
@@ -198,10 +212,26 @@ class DeploymentFolder {
     }
 
     if (!this.old) return;
+    this.#recordPriorities(state);
     editFile('app.env', (text) => this.#appEnv(text, state.isTlsOnly));
     // The instructions of earlier versions keep a copy of app.env as plain.env, and restore it to undo `move tls`.
     // If that copy exists, it must have the plain-text variables.
     editFile('plain.env', (text) => this.#appEnv(text, false));
+  }
+
+  /** Replaces the priority 0, with which a migration begins, by the default. */
+  enableFailovers(servers = this.servers) {
+    setPriority(servers.filter(hasPriorityZero), 100);
+  }
+
+  /**
+   * A migration gives all servers the priority 0. If only some have it, that is the operator's choice.
+   * @param {State} state
+   */
+  #recordPriorities({ allowsFailover, neverPromoted }) {
+    if (!allowsFailover) setPriority(this.servers, 0);
+    else if (this.servers.every(hasPriorityZero))
+      this.enableFailovers(this.servers.filter((server) => !neverPromoted.includes(server)));
   }
 
   /**
@@ -209,7 +239,7 @@ class DeploymentFolder {
    * @param {Server} server
    * @param {State} state
    */
-  #redisConf(text, { host, port }, { master, isTlsOnly, allowsFailover }) {
+  #redisConf(text, { host, port }, { master, isTlsOnly }) {
     const announcedPort = isTlsOnly ? port + this.tlsOffset : port;
     const isMaster = master.host === host && master.port === announcedPort;
     const withMaster = isMaster
@@ -217,12 +247,10 @@ class DeploymentFolder {
       : setLines(text, { replicaof: `${master.host} ${master.port}` });
     if (!this.old) return withMaster;
 
-    const priority = Number(lineValue(text, 'replica-priority ')) || 100;
     return setLines(withMaster, {
       port: isTlsOnly ? 0 : port,
       'tls-replication': isTlsOnly ? 'yes' : 'no',
-      'replica-announce-port': announcedPort,
-      'replica-priority': allowsFailover ? priority : 0
+      'replica-announce-port': announcedPort
     });
   }
 

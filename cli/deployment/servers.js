@@ -93,12 +93,17 @@ class Deployment {
         : { host: infos[index].master_host, port: Number(infos[index].master_port) };
     if (!master.host) return `${host} does not reply to INFO`;
 
-    const { old } = this.folder;
+    const { old, servers } = this.folder;
+    const priorities = await Promise.all(
+      results.map(({ instance }) => old && instance?.client.call('config', 'get', 'replica-priority'))
+    );
+    const neverPromoted = servers.filter((_, i) => priorities[i]?.[1] === '0');
     const isOldMaster = old !== undefined && toText(old) === toText(master);
     this.folder.record({
       master,
       isTlsOnly: (await setting('tls-replication')) === 'yes',
-      allowsFailover: (await setting('replica-priority')) !== '0',
+      allowsFailover: !isOldMaster || neverPromoted.length < nodes.length,
+      neverPromoted,
       isMigrating: isOldMaster || (await client.exists(KEY)) === 1
     });
     return undefined;
