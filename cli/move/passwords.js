@@ -5,10 +5,10 @@
 const { randomBytes } = require('node:crypto');
 const fs = require('node:fs');
 const { Refusal } = require('../deployment/servers');
-const { editFile, readFile, writeFiles } = require('../deployment/file-access');
-const { INSTALL_PENDING_FILE, MASTER_NAME, ROTATION_FILE, confPath } = require('../deployment/folder');
+const { writeFiles } = require('../deployment/file-access');
+const { INSTALL_PENDING_FILE, MASTER_NAME, ROTATION_FILE } = require('../deployment/folder');
 const { KEY, USERS, connectionsOf, whoIs } = require('../facts/migration-progress');
-const { hashRuleOf } = require('../deployment/redis-conf');
+const { planPasswordFiles, replaceInFolder } = require('../deployment/password-files');
 const { refuseOldLogins } = require('./old-logins');
 const { configure, masterOf, passwordHashesOf, refuseIf } = require('./servers');
 
@@ -44,41 +44,11 @@ function startRotation(folder) {
   );
   const replacements = Object.fromEntries(current.map((old) => [old, randomBytes(24).toString('hex')]));
   const rotation = { startedAt: Date.now(), replacements };
+  // A file whose password cannot be replaced must stop the rotation before it begins.
+  planPasswordFiles(folder, rotation);
   folder.addRevision('new passwords');
   writeFiles({ [ROTATION_FILE]: JSON.stringify(rotation) });
   return rotation;
-}
-
-/**
- * @param {DeploymentFolder} folder
- * @param {Rotation} rotation
- */
-function replaceInFolder({ servers }, { replacements }) {
-  // Redis saves a user's password as a hash.
-  const words = new Map(
-    Object.entries(replacements).flatMap(([old, next]) => [
-      [old, next],
-      [hashRuleOf(old), `>${next}`]
-    ])
-  );
-  const oldWords = [...words.keys()].map((word) => word.replace(/\W/g, '\\$&')).join('|');
-  const before = '(?:>|=|masterauth |-pass (?:\\S+ )?|_PASSWORD | (?=#))';
-  const pattern = new RegExp(`(?<=${before}["']?)(?:${oldWords})(?=["']?(?:\\s|$))`, 'g');
-  const replace = (/** @type {string} */ text) => text.replace(pattern, (word) => words.get(word) ?? word);
-  const ofServers = servers.flatMap(({ folder }) => [
-    confPath(folder, 'redis'),
-    confPath(folder, 'sentinel'),
-    `${folder}/server.env`
-  ]);
-
-  // The servers get their passwords at runtime, but server.env and haproxy.cfg must be installed. A folder without a
-  // proxy has neither file.
-  const proxyConf = 'proxy/haproxy.cfg';
-  if (fs.existsSync(proxyConf) && replace(readFile(proxyConf)) !== readFile(proxyConf)) {
-    writeFiles({ [INSTALL_PENDING_FILE]: '' });
-  }
-  for (const name of [...ofServers, 'app.env', 'plain.env', 'operator.env', proxyConf])
-    editFile(name, replace);
 }
 
 /**
