@@ -141,6 +141,7 @@ async function lock(deployment) {
   await saveOld(old);
 
   // Enable failovers. Until now, the priority 0 has kept the Sentinels from promoting a new server.
+  folder.enableFailovers();
   await setPriority(nodes, 100);
   await deployment.updateFolder();
   for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, { allowsFailover: true });
@@ -230,12 +231,16 @@ async function forget(deployment) {
   if (folder.old && (await deployment.tryConnect(folder.old)).instance) {
     throw new Refusal('Stop the old Redis first:', [toText(folder.old)]);
   }
+  for (const node of await deployment.connect(folder.servers)) {
+    const [, priority] = await node.client.call('config', 'get', 'replica-priority');
+    if (priority === '0') say(`${node.address} has replica-priority 0, so the Sentinels never promote it.`);
+  }
   await waitUntilLostReplicasAreDropped(master);
 
   // The Sentinels are reset one at a time, so that a majority can always lead a failover.
   for (const sentinel of await deployment.connect(folder.sentinels)) {
     await sentinel.client.call('sentinel', 'reset', MASTER_NAME);
-    await waitForDiscovery(sentinel, folder, { allowsFailover: true });
+    await waitForDiscovery(sentinel, folder);
     say(`The Sentinel on ${sentinel.host} now knows only the current servers.`);
   }
 

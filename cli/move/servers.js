@@ -110,14 +110,16 @@ async function waitUntilLostReplicasAreDropped(master) {
  * Waits until a Sentinel has discovered all other Sentinels and all nodes.
  * @param {Instance} sentinel
  * @param {import('../deployment/folder').DeploymentFolder} folder
- * @param {{allowsFailover: boolean}} expected whether the replicas must have a priority above 0, or of 0
+ * @param {{allowsFailover?: boolean}} [expected] whether the replicas must have a priority above 0, or of 0; default: any
  */
-async function waitForDiscovery({ address, client }, { servers, tlsOffset }, { allowsFailover }) {
+async function waitForDiscovery({ address, client }, { servers, tlsOffset }, { allowsFailover } = {}) {
   const hasDiscoveredAll = async () => {
     const master = toObject(await client.call('sentinel', 'master', MASTER_NAME));
     const replicas = instancesIn(await client.call('sentinel', 'replicas', MASTER_NAME))
       .filter((replica) => replica['master-link-status'] === 'ok')
-      .filter((replica) => (replica['slave-priority'] !== '0') === allowsFailover);
+      .filter(
+        (replica) => allowsFailover === undefined || (replica['slave-priority'] !== '0') === allowsFailover
+      );
     const known = [master, ...replicas].map(addressOf);
     const isKnown = (/** @type {{host: string, port: number}} */ { host, port }) =>
       known.includes(toText({ host, port })) || known.includes(toText({ host, port: port + tlsOffset }));
