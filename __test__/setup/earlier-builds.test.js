@@ -62,7 +62,12 @@ describe('the folder of an earlier build', LONG, () => {
 
       assert.equal((await runCommand(['setup', '--update'], { cwd })).code, 0);
       assert.deepEqual(names(), fs.readdirSync(path.join(current, hosts[0]), { recursive: true }).sort());
-      for (const name of [...names().filter((one) => /\.(?:env|service|sh)$/.test(one)), '../servers.sh']) {
+      for (const name of [
+        ...names().filter((one) => /\.(?:env|service|sh)$/.test(one)),
+        '../servers.sh',
+        '../proxy/haproxy.cfg',
+        '../proxy/haproxy.lua'
+      ]) {
         const expected = fs.readFileSync(path.join(current, hosts[0], name), 'utf8');
         assert.equal(withoutPasswords(read(name)), withoutPasswords(expected), name);
       }

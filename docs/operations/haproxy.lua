@@ -13,8 +13,9 @@ local master
 
 -- If HAProxy 3.0 shuts down a session that is still connecting to its node, the client's connection stays open forever.
 -- So the sessions of a replaced master are shut down only when none of them is connecting. HAProxy 2.6 need not wait.
--- Nothing reports a failed connection, but four attempts of two seconds, a second apart, end within this time.
-local MAX_CONNECT_MS = 12000
+-- Nothing reports a failed connection, but it ends within this time, because of `timeout connect` and `retries 0`.
+-- A hung master that wakes up during the wait acknowledges writes that are then lost, so keep it short.
+local MAX_CONNECT_MS = 2100
 local clock_ms = 0
 -- A queue of the sessions from the oldest one that is still connecting.
 local sessions, oldest, newest = {}, 1, 0
@@ -74,15 +75,20 @@ end)
 core.register_action('send_login', { 'tcp-req' }, function(txn)
   while not master do core.msleep(POLL_INTERVAL_MS) end
   newest = newest + 1
-  sessions[newest] = { deadline = clock_ms + MAX_CONNECT_MS }
+  sessions[newest] = { node = master, deadline = clock_ms + MAX_CONNECT_MS }
   txn:set_priv(sessions[newest])
   txn:set_var('txn.master', master)
   txn.req:prepend(LOGIN)
 end)
 
 core.register_action('remove_login_replies', { 'tcp-res' }, function(txn)
-  txn:get_priv().is_connected = true
-  if txn.res:data(0, #LOGIN_REPLIES) == LOGIN_REPLIES then
+  local session = txn:get_priv()
+  session.is_connected = true
+  local replies = txn.res:data(0, #LOGIN_REPLIES)
+  -- A master that has been replaced meanwhile must not acknowledge the first commands.
+  if session.node ~= master then return act.DENY end
+
+  if replies == LOGIN_REPLIES then
     txn.res:remove(0, #LOGIN_REPLIES)
     return act.CONTINUE
   end
