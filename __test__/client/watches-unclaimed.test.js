@@ -1,7 +1,7 @@
 // test: quick
 'use strict';
 
-// UNWATCH names no key. The keys that stay watched for that reason are limited, and their callers stay protected.
+// UNWATCH names no key, so keys can stay watched after it. Their number is limited, and that aborts no transaction.
 
 const assert = require('node:assert/strict');
 const { afterEach, beforeEach, describe, it } = require('node:test');
@@ -31,66 +31,60 @@ describe('after an UNWATCH that could belong to several callers', () => {
     for (let n = 0; n < times; n++) await caller();
   }
 
+  /** Has the effect of a caller who gives up several seconds later. */
+  async function giveUpLater() {
+    await watchNew();
+    stateOf(client).core.watches.timeout = 0;
+    await client.unwatch();
+    await giveUp();
+  }
+
   const CALLERS = {
     'watch one key': giveUp,
     'watch two keys in turn': () => watchNew().then(giveUp),
     overlap: () => Promise.all([giveUp(), giveUp(), giveUp()])
   };
-  for (const [how, caller] of Object.entries(CALLERS))
-    it(`the traffic does not grow with callers that ${how} and give up`, async () => {
-      const traffic = async () => {
-        await other.config('RESETSTAT');
-        await repeat(100, caller);
-        return Number(/total_net_input_bytes:(\d+)/.exec(await other.info('stats'))[1]);
-      };
-      const [before, after] = [await traffic(), await traffic()];
-      assert.ok(after < 1.5 * before, `${before} bytes, and then ${after}`);
+  for (const [how, caller] of Object.entries(CALLERS)) {
+    it(`callers that ${how} and give up leave no lasting traffic`, async () => {
+      await repeat(150, caller);
+      await giveUpLater();
+      await other.config('RESETSTAT');
+      await giveUp();
+      const bytes = Number(/total_net_input_bytes:(\d+)/.exec(await other.info('stats'))[1]);
+      assert.ok(bytes < 1000, `${bytes} bytes`);
     });
 
-  for (const earlier of [0, 5])
-    for (const later of [3, 30])
-      it(`a change aborts the transaction of a caller between ${earlier} and ${later} others`, async () => {
-        await repeat(earlier);
-        await client.watch('slow');
-        await repeat(later);
-        await write('elsewhere');
+    for (const isOld of [false, true])
+      for (const watches of [false, true])
+        it(`a transaction ${watches ? 'with' : 'without'} WATCH commits ${isOld ? 'long ' : ''}after callers that ${how}`, async () => {
+          await repeat(5, caller);
+          const key = `key:${keyCount - 1}`;
+          await repeat(40, caller);
+          if (isOld) await giveUpLater();
+          if (watches) await client.watch(key);
+          assert.deepEqual(await write(key), OK);
+        });
+  }
+
+  for (const isOld of [false, true])
+    for (const isChanged of [false, true])
+      it(`a ${isOld ? 'very ' : ''}slow caller among many others ${isChanged ? 'notices a change' : 'commits'}`, async () => {
+        await repeat(40);
+        await client.watch('slow', ...Array.from({ length: 50 }, (_, n) => `slow:${n}`));
+        await repeat(40, CALLERS.overlap);
+        if (isOld) await giveUpLater();
         await client.ping();
-        await other.set('slow', 'theirs');
-        assert.equal(await write('slow'), null);
-        assert.deepEqual(await write('slow'), OK);
+        if (isChanged) await other.set('slow', 'theirs');
+        assert.deepEqual(await write('slow'), isChanged ? null : OK);
       });
 
-  it('a change aborts the transaction of a caller who takes longer than the timeout', async () => {
+  it('a caller notices a change although the UNWATCH of another has directly followed its WATCH', async () => {
     await repeat(5);
     await client.watch('slow');
-    await repeat(30, async () => {
-      await watchNew();
-      stateOf(client).core.watches.timeout = 0;
-      await client.unwatch();
-    });
+    await client.unwatch();
+    await Promise.all(Array.from({ length: 100 }, giveUp));
+    await client.ping();
     await other.set('slow', 'theirs');
     assert.equal(await write('slow'), null);
-  });
-
-  for (const key of ['first', 'never watched'])
-    it(`a transaction on the key "${key}" commits after many callers`, async () => {
-      await repeat(50);
-      assert.deepEqual(await write(key), OK);
-    });
-
-  it('the last of many simultaneous callers commits', async () => {
-    await repeat(5);
-    await Promise.all([client.watch('last'), ...Array.from({ length: 100 }, giveUp)]);
-    assert.deepEqual(await write('last'), OK);
-  });
-
-  it('a slow caller commits at the second attempt, at the latest', async () => {
-    const attempt = async () => {
-      await repeat(5, CALLERS.overlap);
-      await client.watch('slow');
-      await repeat(30, CALLERS.overlap);
-      return write('slow');
-    };
-    assert.deepEqual((await attempt()) ?? (await attempt()), OK);
   });
 });

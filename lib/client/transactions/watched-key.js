@@ -42,6 +42,8 @@ class WatchedKey {
   keyGroup = '';
   /** A transaction followed the last WATCH, and may have come from the same caller. */
   maybeConsumed = false;
+  /** An UNWATCH of an unknown caller has probably ended the last WATCH. */
+  maybeUnwatched = false;
   /** Several callers have watched the key at the same time. A single caller can leave several watches, too. */
   isShared = false;
   /**
@@ -94,6 +96,7 @@ class WatchedKey {
     this.#times.push(this.#owner.clock.now());
     this.keyGroup = keyGroup;
     this.maybeConsumed = false;
+    this.maybeUnwatched = false;
     this.isShared ||= isConcurrent && this.#times.length > 1;
   }
 

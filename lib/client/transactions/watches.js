@@ -32,7 +32,7 @@ const { MAX_TIMER_MS, MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require(
 const { conflictReplies } = require('./conflict-replies');
 const { ExecResults } = require('./exec-results');
 const { UnattributedUnwatches } = require('./unattributed-unwatches');
-const { UnclaimedKeys } = require('./unclaimed-keys');
+const { findUnclaimed, markUnwatched } = require('./unclaimed-keys');
 const { UncountedWatches } = require('./uncounted-watches');
 const { WatchClock } = require('./watch-clock');
 const { WatchedKey } = require('./watched-key');
@@ -48,7 +48,7 @@ const { WatchedKey } = require('./watched-key');
 
 /** A caller may need this many round trips between WATCH and EXEC. */
 const ROUND_TRIPS_BEFORE_EXEC = 10;
-/** A watch that a transaction may have consumed is forgotten after this many timeouts. */
+/** A watch that a transaction or UNWATCH may have ended is forgotten after this many timeouts. */
 const CONSUMED_WATCH_TIMEOUTS = 3;
 /** A caller that has to wait sends its transaction within this many timeouts. */
 const DELAYED_CALLER_TIMEOUTS = 3;
@@ -128,7 +128,6 @@ class Watches {
   #unresolved = 0;
   #uncounted = new UncountedWatches();
   #unwatches = new UnattributedUnwatches();
-  #unclaimed = new UnclaimedKeys();
   #results = new ExecResults();
   #clock = new WatchClock();
   /**
@@ -222,11 +221,9 @@ class Watches {
   #addWatch(keys) {
     const names = keys.map(bytesOf);
     const keyGroup = names.join();
-    if (!this.isActive) this.#unclaimed.restart();
     return names.map((name, i) => {
       const entry = this.#keys.get(name) ?? this.#createEntry(name, keys[i]);
       entry.addWatch(keyGroup, names.length, this.#unresolved > 1);
-      this.#unclaimed.onWatch(entry);
       return entry;
     });
   }
@@ -300,9 +297,14 @@ class Watches {
 
   #addUnattributedUnwatch() {
     this.#unwatches.add();
-    if (this.#openSince === undefined) return;
-    this.#unclaimed.endRound(this.#keys.values());
-    this.#uncounted.expire(this.#clock.now());
+    markUnwatched(this.#keys.values());
+    this.#forgetUnclaimed();
+  }
+
+  #forgetUnclaimed() {
+    if (this.expectsDelayedCaller) return;
+    const oldest = this.#clock.now() - CONSUMED_WATCH_TIMEOUTS * this.timeout;
+    for (const entry of findUnclaimed(this.#keys.values(), oldest)) entry.forget();
   }
 
   /** A single caller may watch several keys, too, and expects UNWATCH to forget their changes. */
@@ -335,20 +337,17 @@ class Watches {
    */
   execute(transaction) {
     const { commands, flags, deadline, isHelper } = transaction;
-    const mayBeWatched =
-      this.#openSince !== undefined || !this.#uncounted.isEmpty || !this.#unclaimed.isEmpty;
+    const mayBeWatched = this.#openSince !== undefined || !this.#uncounted.isEmpty;
     if (!this.#serverWatch && !this.isActive && (isHelper || !mayBeWatched))
       return this.#sink().requestGroup({ name: 'exec', commands, flags, timeout: deadline });
 
     this.#forgetOld();
+    if (isHelper) this.#forgetUnclaimed();
     const names = keyNamesOf(commands);
     const used = names.flatMap((name) => this.#keys.get(name) ?? []);
     if (isHelper) return this.#sendPlain(transaction, used);
 
     for (const name of names) if (!this.#keys.has(name) && this.#uncounted.take(name)) this.#openSince = -1;
-    for (const name of this.#unclaimed.claim(names, this.#clock.now()))
-      if (!this.#keys.has(name)) this.#openSince = -1;
-
     const isConditional = used.length > 0 || this.#openSince !== undefined;
     const replies = isConditional
       ? this.#sendConditional(transaction, used)
@@ -365,7 +364,6 @@ class Watches {
       if (entry.maybeConsumed && !entry.invalidated && entry.lastWatchTime < oldest) entry.forget();
 
     this.#uncounted.expire(now);
-    this.#unclaimed.expire(oldest);
   }
 
   /**
