@@ -105,6 +105,34 @@ describe('a scan', () => {
     assert.deepEqual((await Promise.all(scans)).map(keyCount), Array(4).fill(KEYS));
   });
 
+  it('restarts from any earlier page, and if identical scans began on another client', async () => {
+    await fill('MSET');
+    const [client, other] = [place.viaProxy(), place.viaProxy()];
+    const next = async (cursor, count, redis = client) => (await redis.scan(cursor, 'COUNT', count))[0];
+    const checkpoint = await next('0', 200);
+    await next(await next(await next(checkpoint, 200), 200), 200);
+    const cursors = [checkpoint];
+    for (const count of [1000, 1500, 1500, 1500, 2000])
+      cursors.push(await next(await next('0', count, other), 100));
+
+    await restartFor(client);
+    for (const cursor of cursors) assert.equal(keyCount(await pagesFrom(cursor, () => client)), KEYS);
+  });
+
+  it('has pages of the usual size once an interrupted scan has finished', async () => {
+    await fill('MSET');
+    const client = place.viaProxy();
+    let cursor = '0';
+    for (let page = 0; page < 300; page++) [cursor] = await client.scan(cursor, 'COUNT', 2);
+    await restartFor(client);
+    await pagesFrom(cursor, () => client);
+
+    await place.server.cli('CONFIG', 'RESETSTAT');
+    const pages = await pagesFrom('0', () => client, 10);
+    const [, calls] = /cmdstat_scan:calls=(\d+)/.exec(await place.server.cli('INFO', 'commandstats'));
+    assert.ok(calls <= pages.length + 1, `${calls} commands for ${pages.length} pages`);
+  });
+
   it('has pages of the usual size after a restart, if the earlier scans have finished', async () => {
     await fill('MSET');
     const client = place.viaProxy();
@@ -168,8 +196,7 @@ describe('while the connection is replaced', () => {
     const { state, scan } = scanner();
     await scan('0', ['17', ['a']]);
     await scan('0', ['5', []], 'two');
-    await scan('17', ['0', []]);
-    await scan('17', ['0', []]);
+    for (let n = 0; n < 200; n++) await scan('17', ['0', []]);
     assert.deepEqual(state.sent.slice(-2), ['two 0', 'two 0']);
   });
 

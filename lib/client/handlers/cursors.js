@@ -57,10 +57,7 @@ class Cursors {
   async page(name, given, send) {
     const args = snapshot(given);
     const at = CURSOR_AT[name];
-    const scan = {
-      target: at === 1 ? name : `${name} ${args[1]}`,
-      signature: args.toSpliced(at, 1).join(' ')
-    };
+    const target = at === 1 ? name : `${name} ${args[1]}`;
     let cursor = String(args[at]);
     /** @type {any[][]} */
     let pages = [];
@@ -70,7 +67,7 @@ class Cursors {
       // Only a cursor that may be stale waits for INFO. Other scans are sent at once, so that later commands
       // cannot overtake them.
       if (!this.#isIdentified && cursor !== '0' && this.#scans.hasAny) await processAtSend;
-      if (pages.length === 0 && this.#scans.isStale(scan, cursor)) cursor = '0';
+      if (pages.length === 0 && this.#scans.isStale(target, cursor)) cursor = '0';
 
       const reply = await send(args.with(at, cursor));
       const isWholeScan = cursor === '0' && String(reply[0]) === '0';
@@ -85,8 +82,8 @@ class Cursors {
       pages.push(reply[1]);
       // An older scan may hold the same cursor from an earlier process, and the two could not be told apart.
       // So the next page is read, too.
-      if (this.#scans.isStale(scan, cursor)) continue;
-      this.#scans.advance(scan, String(args[at]), cursor);
+      if (this.#scans.isStale(target, cursor)) continue;
+      this.#scans.advance(target, String(args[at]), cursor);
       return [reply[0], pages.length > 1 ? pages.flat() : reply[1]];
     }
   }

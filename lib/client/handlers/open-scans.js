@@ -1,108 +1,147 @@
 'use strict';
 
-/** The number of remembered scans and cursors is limited, because some scans are never finished. */
+/** The number of remembered cursors is limited, because some scans are never finished. */
 const MAX_ENTRIES = 10_000;
 
 /**
- * A caller may repeat a page, so a stale cursor restarts a scan more than once. It must not do so for ever, because
- * another client can get the same number from the new server process, and pass it to this one.
+ * Another client can get the number of a stale cursor from the new server process, and pass it to this one. That scan
+ * would restart for ever. This is assumed when stale cursors have come back this many times after their first use.
  */
-const MAX_REPEATS = 100;
-/** That is far more likely for a scan that has come from another client before. */
-const MAX_FOREIGN_RESTARTS = 2;
+const MAX_REPEATS = 12;
 
 /**
- * @typedef {object} Scan
+ * @typedef {object} Position
  * @property {string} target the command and its key
- * @property {string} signature the command and all its arguments except the cursor
+ * @property {number} waiting the scans that have received this cursor, and have not continued on this client
+ * @property {number} own those of them that have read all their pages on this client
  */
 
-/** @type {(scan: Scan, cursor: string) => string} */
-const idOf = ({ target }, cursor) => `${target} ${cursor}`;
+/** @type {(target: string, cursor: string) => string} */
+const idOf = (target, cursor) => `${target} ${cursor}`;
 
 /**
- * Remembers the cursors with which callers may continue their unfinished scans: that of the next page, and that of the
- * last page, which a caller may repeat. They are *stale* once the server process has changed.
+ * Remembers the cursors of unfinished scans. That includes their earlier pages, to which a caller may return. The
+ * cursors are *stale* once the server process has changed.
  */
 class OpenScans {
   /**
-   * The scans that began on this client, indexed by their next cursor. Several may have reached the same one.
-   * @type {Map<string, {count: number, last: Set<string>}>}
+   * The next cursors of the unfinished scans.
+   * @type {Map<string, Position>}
    */
-  #own = new Map();
+  #open = new Map();
   /**
-   * The scans that came with an unknown cursor. They may also end on another client, so only the latest position is
-   * kept for each signature.
-   * @type {Map<string, {next: string, last: string}>}
+   * For each cursor of the current server process, the cursors whose pages have returned it.
+   * @type {Map<string, Set<string>>}
    */
-  #foreign = new Map();
-  /**
-   * How many more scans each stale cursor restarts.
-   * @type {Map<string, number>}
-   */
+  #previous = new Map();
+  /** @type {Map<string, Position & {isUsed: boolean}>} */
   #stale = new Map();
+  /** A caller has passed a cursor that this client has not returned. */
+  #sharesCursors = false;
+  #repeats = 0;
 
   /** Whether a change of the server process would make any cursor stale. */
   get hasAny() {
-    return this.#own.size + this.#foreign.size > 0;
+    return this.#open.size > 0;
   }
 
   /**
-   * @param {Scan} scan
+   * @param {string} target
    * @param {string} cursor
    */
-  isStale(scan, cursor) {
-    return this.#stale.has(idOf(scan, cursor));
+  isStale(target, cursor) {
+    return this.#stale.has(idOf(target, cursor));
   }
 
   /**
    * Records a page that the caller receives.
-   * @param {Scan} scan
+   * @param {string} target
    * @param {string} from the caller's cursor
    * @param {string} to the cursor of the reply
    */
-  advance(scan, from, to) {
-    const [last, next] = [idOf(scan, from), idOf(scan, to)];
-    const isFirstPage = from === '0' || this.#takeStale(last);
-    const continuesForeign = this.#foreign.get(scan.signature)?.next === last;
-    const isOwn = isFirstPage || (!continuesForeign && this.#takeOwn(last));
+  advance(target, from, to) {
+    const [last, next] = [idOf(target, from), idOf(target, to)];
+    const isFirstPage = from === '0' || this.#restart(last);
+    const isOwn = isFirstPage || this.#leave(last);
+    this.#sharesCursors ||= !isOwn && !this.#previous.has(last);
+    if (to === '0') return from === '0' ? undefined : this.#finish(target);
 
-    if (!isOwn) this.#foreign.delete(scan.signature);
-    if (to === '0') return;
-    if (!isOwn) return remember(this.#foreign, scan.signature, { next, last });
+    const { waiting = 0, own = 0 } = this.#open.get(next) ?? {};
+    remember(this.#open, next, { target, waiting: waiting + 1, own: own + Number(isOwn) });
 
-    const position = this.#own.get(next) ?? { count: 0, last: new Set() };
-    position.count++;
-    if (!isFirstPage) position.last.add(last);
-    remember(this.#own, next, position);
+    const previous = this.#previous.get(next) ?? new Set();
+    if (this.#previous.has(last)) previous.add(last);
+    remember(this.#previous, next, previous);
   }
 
   /** Makes the cursors of all unfinished scans stale. */
   markStale() {
-    const add = (/** @type {string[]} */ ids, /** @type {number} */ restarts) => {
-      for (const id of ids) remember(this.#stale, id, (this.#stale.get(id) ?? 0) + restarts);
-    };
-    for (const { next, last } of this.#foreign.values()) add([last, next], MAX_FOREIGN_RESTARTS);
-    for (const [next, { count, last }] of this.#own) add([...last, next], count + MAX_REPEATS);
+    // The loop also visits the entries that it adds.
+    for (const [id, { target }] of this.#open)
+      for (const earlier of this.#previous.get(id) ?? [])
+        if (!this.#open.has(earlier)) this.#open.set(earlier, { target, waiting: 0, own: 0 });
 
-    this.#foreign.clear();
-    this.#own.clear();
+    // The most recently returned cursors are added last, so that the limit removes others.
+    for (const id of [...this.#open.keys(), ...this.#previous.keys()]) {
+      const position = this.#open.get(id);
+      if (position) remember(this.#stale, id, { ...position, isUsed: false });
+    }
+    this.#open.clear();
+    this.#previous.clear();
+    this.#repeats = 0;
   }
 
-  /** @param {string} id */
-  #takeOwn(id) {
-    const position = this.#own.get(id);
-    if (position !== undefined && --position.count === 0) this.#own.delete(id);
-    return position !== undefined;
+  /**
+   * @param {string} id
+   * @returns {boolean} whether the scan has read all its pages on this client
+   */
+  #leave(id) {
+    const position = this.#open.get(id);
+    if (position?.waiting === 1) this.#open.delete(id);
+    return position !== undefined && takeScan(position);
   }
 
-  /** @param {string} id */
-  #takeStale(id) {
-    const restarts = this.#stale.get(id) ?? 0;
-    if (restarts > 1) this.#stale.set(id, restarts - 1);
-    else this.#stale.delete(id);
-    return restarts > 0;
+  /**
+   * @param {string} id
+   * @returns {boolean} whether the cursor was stale
+   */
+  #restart(id) {
+    const position = this.#stale.get(id);
+    if (position === undefined) return false;
+
+    const isRepeat = !takeScan(position) && position.isUsed;
+    position.isUsed = true;
+    if (isRepeat && this.#sharesCursors && ++this.#repeats % MAX_REPEATS === 0)
+      for (const [other, { target, own }] of this.#stale)
+        if (target === position.target && own === 0) this.#stale.delete(other);
+    return true;
   }
+
+  /**
+   * Forgets the stale cursors when the last scan has ended. One that was used may be used again, so it stays.
+   * @param {string} target
+   */
+  #finish(target) {
+    if (this.#stale.size === 0) return;
+
+    for (const positions of [this.#open, this.#stale])
+      for (const position of positions.values())
+        if (position.target === target && position.waiting > 0) return;
+    for (const [id, position] of this.#stale)
+      if (position.target === target && !position.isUsed) this.#stale.delete(id);
+  }
+}
+
+/**
+ * Removes one scan from a position.
+ * @param {Position} position
+ * @returns {boolean} whether it was one of this client's own
+ */
+function takeScan(position) {
+  const isOwn = position.own > 0;
+  if (isOwn) position.own--;
+  if (position.waiting > 0) position.waiting--;
+  return isOwn;
 }
 
 /**
