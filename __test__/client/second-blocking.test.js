@@ -61,6 +61,30 @@ for (const hasIdleConnection of [false, true])
     });
   });
 
+it('a second blocking command does not wait for the first after a reconnection', async (t) => {
+  const server = await redisFor(t);
+  const { client } = clientFor(t, { host: server.host, port: server.port });
+  const id = await client.client('ID');
+  const read = (key) => client.xread('BLOCK', 0, 'STREAMS', key, 0);
+  await client.xadd('filled', '1-1', 'state', 'new');
+
+  // An auxiliary connection becomes idle while the main one has a paused write and a blocking command.
+  const [onMain, onAux] = [client.wait(0, 0), read('empty')];
+  await onMain;
+  let auxId;
+  while (!auxId) auxId = /^id=(\d+) .*cmd=xread/m.exec(await server.cli('CLIENT', 'LIST'))?.[1];
+  await server.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
+  client.set('k', 'v');
+  const first = client.xread('BLOCK', 5000, 'STREAMS', 'empty', 0).catch(() => {});
+  await Promise.all([onAux, server.cli('CLIENT', 'UNBLOCK', auxId)]);
+
+  const second = read('filled');
+  await server.cli('CLIENT', 'KILL', 'ID', id);
+  await server.cli('CLIENT', 'UNPAUSE');
+  assert.notEqual(await second, null);
+  assert.equal(await Promise.race([first, sleep(0, 'still blocked')]), 'still blocked');
+});
+
 it('a second WAIT confirms no write that has yet to run', async (t) => {
   const server = await redisFor(t);
   const { client } = clientFor(t, { host: server.host, port: server.port });

@@ -101,6 +101,11 @@ class AuxConnection extends Connection {
    * @type {Promise<unknown> | undefined}
    */
   #earlier;
+  /**
+   * Is set while a connection that is already open waits for them.
+   * @type {(() => AuxConnection) | undefined}
+   */
+  #createReplacement;
   /** @type {NodeJS.Timeout | undefined} */
   #outageTimer;
 
@@ -176,13 +181,16 @@ class AuxConnection extends Connection {
   /**
    * Keeps the requests of this connection from overtaking earlier ones on the main connection.
    * @param {Promise<unknown>} earlier resolves when those have their replies
+   * @param {() => AuxConnection} [createReplacement] is needed if this connection is already open
    */
-  openAfter(earlier) {
+  openAfter(earlier, createReplacement) {
+    this.#createReplacement = createReplacement;
     this.#earlier = earlier;
     this.#state = 'new';
     earlier.then(() => {
       if (this.#earlier !== earlier) return;
       this.#earlier = undefined;
+      this.#createReplacement = undefined;
       clearInterval(this.#outageTimer);
       if (!this.#isUsable) return;
       if (this.#node === '') this.open();
@@ -349,7 +357,7 @@ class AuxConnection extends Connection {
   /** Lets requests wait in the addon, because the main connection is lost or has failed to connect. */
   onMainLost() {
     // A connection that is already open would send its requests before the earlier ones are retried.
-    if (this.#earlier && this.#node !== '') return this.fallBackToMain();
+    if (this.#createReplacement && this.#state === 'new') return this.#handOver(this.#createReplacement());
     if (this.#state === 'new') this.#submitHeld('open');
     if (!this.#earlier || this.#state !== 'open') return;
 
@@ -358,6 +366,18 @@ class AuxConnection extends Connection {
     const adoptOutage = () => this.native.adoptOutageOf(this.#owner.main().native);
     adoptOutage();
     this.#outageTimer ??= setInterval(adoptOutage, OUTAGE_POLL_MS).unref();
+  }
+
+  /**
+   * @param {AuxConnection} other a connection that waits to open, and takes over the blocking command
+   * @returns {void}
+   */
+  #handOver(other) {
+    [other.#held, this.#held] = [this.#held, other.#held];
+    other.#blockingReply = this.#blockingReply;
+    other.#limit = this.#limit;
+    other.onMainLost();
+    this.close();
   }
 
   /**

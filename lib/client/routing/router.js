@@ -168,10 +168,15 @@ class Router {
     // `reset()` may replace the pool before the reply arrives.
     const pool = this.#pool;
     // Pending requests of the active connection already follow the commands before a blocking one.
-    const aux = this.#acquireAfter(
-      active?.hasPendingRequests ? undefined : this.#redirect?.earlier,
-      database
-    );
+    const after = active?.hasPendingRequests ? undefined : this.#redirect?.earlier;
+    const canReuse = pool.hasIdleConnection && database === this.database && this.#owner.isConnected();
+    const first = pool.acquire(database, canReuse ? undefined : after);
+    let aux = first;
+    if (after && canReuse)
+      first.openAfter(after, () => {
+        aux = pool.acquire(database, after);
+        return aux;
+      });
 
     try {
       const flags = limit === undefined ? 0 : USER_TIMEOUT;
@@ -187,6 +192,8 @@ class Router {
       if (error instanceof ReplyError) pool.release(aux);
       else pool.discard(aux);
       throw error;
+    } finally {
+      if (aux !== first) pool.discard(first);
     }
   }
 
@@ -260,20 +267,6 @@ class Router {
     this.#pool = this.#createPool();
     this.#redirect = undefined;
     this.#isClosed = false;
-  }
-
-  /**
-   * @param {Promise<unknown> | undefined} earlier
-   * @param {number} database
-   * @returns {AuxConnection} a connection for one command, which sends nothing until that promise has resolved
-   */
-  #acquireAfter(earlier, database) {
-    const canReuse = this.#pool.hasIdleConnection && database === this.database && this.#owner.isConnected();
-    if (earlier === undefined || !canReuse) return this.#pool.acquire(database, earlier);
-
-    const aux = this.#pool.acquire(database);
-    aux.openAfter(earlier);
-    return aux;
   }
 
   #canBlockMain() {
