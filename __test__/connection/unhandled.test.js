@@ -57,6 +57,34 @@ describe('a command that fails', () => {
     }
   });
 
+  for (const [reaction, more] of [
+    ['client.quit();'],
+    ['await null; client.quit(); client.quit();'],
+    ["client.disconnect(); process.nextTick(() => client.multi().get('k').exec());"],
+    ['client.connect();'],
+    ["client.get('k');", { enableOfflineQueue: false }]
+  ]) {
+    it(`does not freeze the process if the error listener runs ${reaction}`, async () => {
+      const script = `
+        const client = new Redis(options).unref();
+        client.on('error', async () => { process.stdout.write('e'); ${reaction} });
+        client.call('nonsense');
+        client.call('nonsense');`;
+      const { code, stdout } = await runChild(script, { ...options, ...more });
+      assert.equal(code, 0);
+      assert.match(stdout, /^e{3,30}$/);
+    });
+  }
+
+  it('emits the errors of all unrelated calls that fail at once', async () => {
+    const script = `
+      const client = new Redis({ ...options, lazyConnect: true });
+      client.disconnect();
+      client.on('error', () => process.stdout.write('e'));
+      for (let i = 0; i < 10; i++) setImmediate(() => { for (let n = 0; n < 10; n++) client.get('k'); });`;
+    assert.deepEqual(await runChild(script, options), { code: 0, stdout: 'e'.repeat(100), stderr: '' });
+  });
+
   it('behaves the same where `process.domain` has no effect', async () => {
     const { code, stderr } = await fail(
       "client.lpush('text', 'x');",

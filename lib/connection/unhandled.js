@@ -5,9 +5,33 @@
 // promises is undocumented, so it is tested when this module loads. If it does not work, the default of
 // Node.js applies.
 
-const { realProcess } = require('../clock');
+const { nextTick, realProcess } = require('../clock');
 
 const supportsDomains = hasDomains();
+
+/**
+ * An `error` listener may make a call that fails at once, and ignore its promise. Such a chain of reports ends at this
+ * length, because the event loop would never run again.
+ */
+const MAX_CHAIN_LENGTH = 3;
+/** A rejection counts as caused by a report if it follows within this many rounds of microtasks and ticks. */
+const ROUNDS_AFTER_REPORT = 16;
+
+/** The length of the chain of reports that has caused the code that is running now. */
+let chainLength = 0;
+
+/**
+ * Attributes the next rejections to a report. Node.js runs all microtasks and ticks before it reports further
+ * rejections or returns to the event loop, so no unrelated code runs meanwhile.
+ * @param {number} length
+ */
+async function extendChain(length) {
+  const isRunning = chainLength > 0;
+  chainLength = Math.max(chainLength, length);
+  if (isRunning) return;
+  for (let i = 0; i < ROUNDS_AFTER_REPORT; i++) await new Promise((resolve) => nextTick(resolve));
+  chainLength = 0;
+}
 
 /** @returns {boolean} whether Node.js looks for a domain when a promise is rejected */
 function hasDomains() {
@@ -34,8 +58,11 @@ function hasDomains() {
  */
 function rejectOrReport(reject, error, report) {
   if (!supportsDomains) return reject(error);
+  const causes = chainLength;
   const listener = {
     emit(/** @type {string} */ _event, /** @type {unknown} */ unhandled) {
+      if (causes >= MAX_CHAIN_LENGTH) return true;
+      void extendChain(causes + 1);
       report(unhandled);
       return true;
     }
