@@ -2,7 +2,7 @@
 
 const { Batch, CLOSED_BATCH } = require('./batch');
 const { clearTimeout, nextTick, performance, setTimeout } = require('../clock');
-const { HELPER, IDEMPOTENT, UNDECIDED } = require('../commands/delivery');
+const { HELPER, IDEMPOTENT, RENEWS_LOGIN, UNDECIDED } = require('../commands/delivery');
 const { RedisError, ReplyError, closedError, unwrapScriptError, withCommandName } = require('../errors');
 const { isObserved } = require('../metrics/trace');
 const { createNative } = require('./native/create-native');
@@ -480,8 +480,9 @@ class Connection {
     if (!pending.isInternal) this.metrics.failed(error, pending.replies);
     applyCallerStack(pending, error);
     // A caller may call `connect()` in its error handler. So the promise is rejected only after the `end`
-    // event, as in ioredis.
-    if (error.code === 'ERR_REDIS_CLOSED') ended.then(() => this.reject(pending, error));
+    // event, as in ioredis. A renewal of the login also has this code if only its socket was replaced.
+    if (error.code === 'ERR_REDIS_CLOSED' && !(pending.flags & RENEWS_LOGIN))
+      ended.then(() => this.reject(pending, error));
     else this.reject(pending, error);
   }
 
