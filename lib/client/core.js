@@ -6,6 +6,7 @@
 // - `Router`: the client's connections, and the choice of a connection for each command
 // - `Watches` or `PlainWatch`: the keys that callers have watched
 // - `Subscriber`: the subscriptions
+// - `ConnectionSetting`: the database and the login, while a call changes them
 // - `Tracking`: the state of `CLIENT TRACKING`
 
 const { needsLegacyShapes } = require('../connection/replies/legacy-shapes');
@@ -14,6 +15,7 @@ const { reportUnhandled, reportedRejection } = require('../connection/unhandled'
 const { ClientMetrics } = require('../metrics/client-metrics');
 const { register } = require('../metrics/registry');
 const { deadlinesOf } = require('../options/deadlines');
+const { createDatabaseSetting, createLoginSetting } = require('./handlers/connection-state');
 const { Cursors } = require('./handlers/cursors');
 const { ClientEvents } = require('./events');
 const { Lifecycle } = require('./lifecycle/lifecycle');
@@ -27,6 +29,7 @@ const { lazyConnectSink, rejectingSink, subscriberSink } = require('./routing/si
 const { Subscriber } = require('./subscriptions/subscriber');
 const { interruptTracking, restoreTracking, servesCache } = require('./subscriptions/tracking');
 const { PlainWatch } = require('./transactions/plain-watch');
+const { WatchSink } = require('./transactions/watch-sink');
 const { Watches } = require('./transactions/watches');
 
 /** @typedef {import('./routing/sinks').CommandSink} CommandSink */
@@ -43,6 +46,8 @@ class Core {
   /** @type {CommandSink} */
   #sink;
   #watches;
+  /** @type {CommandSink} */
+  #watchSink = new WatchSink(this);
   #nativeCallbacks;
   /** @type {InlineTransaction | undefined} */
   #transaction;
@@ -111,9 +116,13 @@ class Core {
     );
     /** @readonly */
     this.scripts = new Scripts();
+    /** @readonly */
+    this.database = createDatabaseSetting(this);
+    /** @readonly */
+    this.login = createLoginSetting(this);
 
-    this.#nativeCallbacks = new NativeCallbacks({ options, deadline, events, lifecycle, router, subscriber });
-    this.#watches = options.sharedWatch ? this.#createWatches() : new PlainWatch(() => this.#sink);
+    this.#nativeCallbacks = new NativeCallbacks({ options, events, lifecycle, router, subscriber });
+    this.#watches = options.sharedWatch ? this.#createWatches() : new PlainWatch(() => this.#watchSink);
     this.#sink = this.#chooseSink();
     applyOptionChanges(options, router, {
       onCredentialsChange: (names) => this.#nativeCallbacks.updateCredentials(names),
@@ -205,7 +214,7 @@ class Core {
 
   /** @returns {Watches} */
   #createWatches() {
-    return new Watches({ sink: () => this.#sink, deadline: this.deadline });
+    return new Watches({ sink: () => this.#watchSink, deadline: this.deadline });
   }
 
   #resetWatches() {
@@ -250,6 +259,8 @@ class Core {
         onChange: () => this.#updateSink(),
         onConnected: (isReconnect) => {
           if (isReconnect) this.cursors.reconnected();
+          void this.login.resend();
+          void this.database.resend();
           // The server drops invalidations for a client that has not subscribed yet, so tracking is restored
           // after the subscriptions.
           this.subscriber.connected().then(() => restoreTracking(this));
@@ -264,12 +275,15 @@ class Core {
         },
         onEnded: () => {
           interruptTracking(this);
+          this.subscriber.closed();
           this.#watches.end();
           this.#nativeCallbacks.end();
         },
         onReset: () => {
           this.#resetWatches();
-          this.subscriber.closedByApplication();
+          this.subscriber.closed();
+          this.database.reset();
+          this.login.reset();
           this.#transaction = undefined;
           interruptTracking(this);
         },

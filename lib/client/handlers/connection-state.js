@@ -5,54 +5,63 @@
 
 const { BYTES, CHANGES_USER, IDEMPOTENT, SELECT, USER_TIMEOUT } = require('../../commands/delivery');
 const { RedisError } = require('../../errors');
+const { ConnectionSetting } = require('../handshake/connection-setting');
 const { changeTracking } = require('../subscriptions/tracking');
 
+/** @import { Core } from '../core' */
 /** @typedef {import('./routes').Handler} Handler */
 /** @typedef {import('../../connection/encode').Argument} Argument */
 
 const CLIENT_REPLY_ADVICE = 'this client needs a reply to every command';
 
 /**
- * Runs SELECT. The addon repeats it after each reconnect, and new auxiliary connections use the database at
- * once.
- * @type {Handler}
+ * The addon selects the confirmed database after each reconnect. New auxiliary connections use the wanted one at once.
+ * @param {Core} core
+ * @returns {ConnectionSetting<number>}
  */
-async function selectDatabase(core, { deadline }, _, args, flags) {
-  const { database: before } = core.router;
-  const chosen = Number(String(args[1]));
-  const replied = core.router.changeState('select', args, flags | SELECT, deadline);
-  if (!Number.isNaN(chosen)) core.router.setDatabase(chosen);
-
-  try {
-    const reply = await replied;
-    if (chosen !== before) core.events.emit('select', chosen);
-    return reply;
-  } catch (error) {
-    // The failed SELECT is undone, unless a later one has chosen another database.
-    if (core.router.database === chosen) core.router.setDatabase(before);
-    throw error;
-  }
-}
+const createDatabaseSetting = (core) =>
+  new ConnectionSetting(core, {
+    name: 'select',
+    flags: SELECT,
+    isRestoredByAddon: true,
+    argumentsOf: (database) => [String(database)],
+    current: () => core.router.database,
+    onWanted: (database) => core.router.setDatabase(database),
+    onConfirmed(database, before) {
+      if (database !== before) core.events.emit('select', database);
+    }
+  });
 
 /**
- * Runs AUTH, for example with a renewed token. If the server accepts the credentials, later connections use
- * them.
- * @type {Handler}
+ * Later connections use the credentials of AUTH only once the server has accepted them.
+ * @param {Core} core
+ * @returns {ConnectionSetting<string[]>} its value is the arguments of AUTH
  */
-async function authenticate(core, { deadline }, _, args, flags) {
-  const reply = await core.router.changeState(
-    'auth',
-    args,
-    IDEMPOTENT | CHANGES_USER | (flags & (BYTES | USER_TIMEOUT)),
-    deadline
-  );
+const createLoginSetting = (core) =>
+  new ConnectionSetting(core, {
+    name: 'auth',
+    flags: CHANGES_USER,
+    isRestoredByAddon: false,
+    argumentsOf: (login) => login,
+    current: () => /** @type {string[]} */ ([]),
+    onConfirmed(login) {
+      core.options.username = login.at(-2);
+      core.options.password = login.at(-1);
+      core.router.retireAuxiliary();
+    }
+  });
 
-  const [username, password] = args.length > 2 ? args.slice(1, 3).map(asText) : [undefined, asText(args[1])];
-  core.options.username = username;
-  core.options.password = password;
-  core.router.retireAuxiliary();
-  return reply;
+/** @type {Handler} */
+function selectDatabase(core, { deadline }, _, args, flags) {
+  // The server rejects anything but one number.
+  if (args.length !== 2 || !/^\d+$/.test(asText(args[1])))
+    return core.router.changeState('select', args, flags | SELECT, deadline);
+  return core.database.change(Number(asText(args[1])), args, flags, deadline);
 }
+
+/** @type {Handler} */
+const authenticate = (core, { deadline }, _, args, flags) =>
+  core.login.change(args.slice(1).map(asText), args, IDEMPOTENT | (flags & (BYTES | USER_TIMEOUT)), deadline);
 
 /** @param {Argument} arg */
 const asText = (arg) => (typeof arg === 'string' ? arg : Buffer.from(arg).toString());
@@ -79,6 +88,8 @@ const unsupportedCommand = (command, advice) =>
 module.exports = {
   CLIENT_REPLY_ADVICE,
   authenticate,
+  createDatabaseSetting,
+  createLoginSetting,
   unsupportedCommand,
   runClientCommand,
   selectDatabase

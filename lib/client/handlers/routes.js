@@ -63,7 +63,7 @@ const endTransaction = (core, handle, name, args, flags) => {
   const { transaction } = core;
   if (transaction === undefined) return sendToSink(core, handle, name, args, flags);
   core.setTransaction(undefined);
-  if (name === 'discard') return core.watches.unwatch(flags & BYTES, handle.deadline);
+  if (name === 'discard') return core.watches.unwatch(flags & (BYTES | USER_TIMEOUT), handle.deadline);
   return transaction.exec((flags & BYTES) !== 0);
 };
 

@@ -4,7 +4,7 @@
 // send AUTH when the password has changed. The addon does the same for Sentinels (src/sentinel/peer.rs).
 
 const { clearTimeout, performance, setTimeout } = require('../../clock');
-const { IDEMPOTENT, KEYLESS, RENEWS_LOGIN, SUBSCRIPTION } = require('../../commands/delivery');
+const { IDEMPOTENT, KEYLESS, RENEWS_LOGIN } = require('../../commands/delivery');
 const { NODE, SENTINEL, loginAs } = require('../../connection/native/login');
 const { ReplyError } = require('../../errors');
 const { readsFile } = require('../../options/environment/password');
@@ -12,11 +12,10 @@ const { readsFile } = require('../../options/environment/password');
 /**
  * @typedef {object} ClientParts
  * @property {import('../../types').Options} options
- * @property {number} deadline the default deadline of a command
  * @property {import('../events').ClientEvents} events
  * @property {Pick<import('../lifecycle/lifecycle').Lifecycle, 'status' | 'isClosing'>} lifecycle
  * @property {Pick<import('../routing/router').Router, 'main' | 'all' | 'usesResp2'>} router
- * @property {Pick<import('../subscriptions/subscriber').Subscriber, 'list'>} subscriber
+ * @property {Pick<import('../subscriptions/subscriber').Subscriber, 'isEmpty' | 'suspendFor'>} subscriber
  */
 /** @typedef {import('../../connection/connection').Connection} Connection */
 /** @typedef {import('../../connection/native/login').Names} Names */
@@ -166,8 +165,11 @@ class Reauthentication {
       this.#rejections.delete(connection);
       this.#hasWarned = false;
     } catch (error) {
-      // After any other error the connection is gone, and the next one logs in by itself.
-      if (!(error instanceof ReplyError)) return;
+      if (!(error instanceof ReplyError)) {
+        // The outcome is unknown, so the next poll sends AUTH again.
+        this.#inUse.set(connection, null);
+        return;
+      }
       if (this.#newest === password) this.#handleRejection(connection, password, error);
     } finally {
       this.#awaitingReply.delete(connection);
@@ -211,45 +213,12 @@ class Reauthentication {
    * @param {() => Promise<unknown>} send
    */
   #outsideSubscriberMode(auth, send) {
-    const { deadline, events, router, subscriber } = this.#client;
-    const connection = router.main;
-
-    /** @param {string} name @param {import('../../connection/encode').Argument[]} channels */
-    const request = (name, channels) =>
-      connection.requestInternal(
-        name,
-        [name, ...channels],
-        IDEMPOTENT | SUBSCRIPTION,
-        deadline,
-        channels.length
-      );
-    /** @param {string} kind @param {import('../../connection/encode').Argument[]} channels */
-    const resubscribe = (kind, channels) =>
-      request(kind, channels).catch((error) => {
-        if (!(error instanceof ReplyError)) return;
-        // One channel that the ACL denies fails the whole command, so the channels are tried one by one.
-        if (channels.length === 1) events.emitError(error);
-        else for (const channel of channels) void resubscribe(kind, [channel]);
-      });
-
-    const subscriptions = subscriber.list();
-    if (subscriptions.length === 0) return send();
-
-    // The flushes give these commands a write of their own.
-    connection.batch.flush();
-    for (const [kind, channels] of subscriptions) {
-      // If UNSUBSCRIBE fails, so does AUTH, which reports the error.
-      request(kind.replace('subscribe', 'unsubscribe'), channels).catch(() => undefined);
-    }
-    const reply = send();
-    for (const [kind, channels] of subscriptions) {
-      void resubscribe(kind, channels);
-    }
-    connection.batch.flush();
+    const { events, subscriber } = this.#client;
+    if (subscriber.isEmpty) return send();
+    const { reply, names } = subscriber.suspendFor(send);
 
     // The server may read a longer write in parts, and publish in between.
-    const names = subscriptions.flatMap(([kind, channels]) => [kind, ...channels]);
-    if (sizeOf(auth) + 2 * sizeOf(names) > SEGMENT_BYTES) {
+    if (names.length > 0 && sizeOf(auth) + 2 * sizeOf(names) > SEGMENT_BYTES) {
       events.warn(
         'REDIS_MESSAGES_MISSED',
         'messages may have been missed: to send a new password, RESP2 had to renew the subscriptions, ' +

@@ -53,6 +53,7 @@ class Lifecycle {
   #isConnectionLost = true;
   /** `connect()` was called while the client was waiting to reconnect. */
   #skipRetryDelay = false;
+  #losses = 0;
   #node = '';
   /** @type {Error | undefined} */
   #lastError;
@@ -103,6 +104,11 @@ class Lifecycle {
   /** The address that the main connection last connected to. It is empty before the first connection. */
   get node() {
     return this.#node;
+  }
+
+  /** Grows whenever the socket of the main connection is lost or replaced. */
+  get losses() {
+    return this.#losses;
   }
 
   /** The error of the last failed connection attempt. */
@@ -183,6 +189,8 @@ class Lifecycle {
     }
 
     this.#metrics.notice(notice);
+    if (notice.kind === 'disconnected' || (notice.kind === 'ready' && !this.#isConnectionLost))
+      this.#losses++;
     if (notice.kind === 'disconnected') this.#isConnectionLost = true;
     else if (notice.kind === 'ready') this.#isConnectionLost = false;
     else if (notice.kind === 'error') {
@@ -340,11 +348,12 @@ class Lifecycle {
       // QUIT waits for the auxiliary connections, because their commands may fall back to the main one.
       const reply = auxReplies.length > 0 ? Promise.allSettled(auxReplies).then(send) : send();
       this.#beginClosing();
-      await waitWhileProgressing(reply, this, this.#router);
+      await waitWhileProgressing(reply, this, () => (this.#router.main === main ? this.#router.all : [main]));
     }
 
     // Bull calls `disconnect()` and `connect()` if `quit()` takes long. The new connection must stay open.
     if (this.#router.main === main) this.disconnect();
+    else main.close();
     return 'OK';
   }
 
@@ -383,8 +392,11 @@ class Lifecycle {
 
   /** Prepares a closed client for `open()`. As in ioredis, it keeps its database and its subscriptions. */
   #reset() {
-    this.#router.reset();
+    // During `quit()`, the old connection still has commands to send, so it tries at once, too.
+    if (this.#isQuitting && this.status !== 'end') this.#router.main.native.retryIn(0);
     this.#listener.onReset();
+    this.#router.reset();
+    this.#losses++;
     this.#isConnectionLost = true;
     this.#isQuitting = false;
     this.#isDisconnectCalled = false;

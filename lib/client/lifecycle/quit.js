@@ -10,7 +10,7 @@ const { CLOSE_TIMEOUT_MS } = require('../../connection/durations');
  * CLOSE_TIMEOUT_MS. The first connection attempt is always awaited.
  * @param {Promise<unknown>} reply
  * @param {Pick<import('./lifecycle').Lifecycle, 'node' | 'lastError'>} state
- * @param {Pick<import('../routing/router').Router, 'all'>} connections
+ * @param {() => import('../../connection/connection').Connection[]} connections returns those that are closing
  */
 async function waitWhileProgressing(reply, state, connections) {
   /** @type {NodeJS.Timeout | undefined} */
@@ -23,7 +23,7 @@ async function waitWhileProgressing(reply, state, connections) {
 
   for (;;) {
     const { node } = state;
-    const checks = connections.all.map(watchProgress);
+    const checks = connections().map(watchProgress);
     // The timer must not keep the process alive after the connection has ended.
     const timeout = new Promise((resolve) => {
       timer = setTimeout(resolve, CLOSE_TIMEOUT_MS).unref();

@@ -8,14 +8,16 @@ const { FAILURES } = require('../../connection/native/shared');
 const { commandError } = require('../../connection/replies/failures');
 const { RedisError, closedError } = require('../../errors');
 
-/** @typedef {Pick<import('../core').Core, 'lifecycle' | 'metrics' | 'reportUnhandled' | 'router' | 'sink'>} CoreParts */
+/** @typedef {Pick<import('../core').Core, 'lifecycle' | 'metrics' | 'reportUnhandled' | 'router' | 'sink' | 'transaction'>} CoreParts */
 /**
  * @typedef {object} CommandSink
  * @property {(name: string, args: Argument[], flags: number, timeout: number) => Promise<any>} request
  * @property {import('../../connection/connection').Connection['requestGroup']} requestGroup
  * @property {Set<string>} [allowedCommands] the commands that still run their handlers; without this
  *   property, all do
+ * @property {Rejection} [rejection] why the sink rejects commands, if it does
  */
+/** @typedef {'closed' | 'offline' | 'monitoring' | 'subscriber'} Rejection */
 /** @typedef {import('../../connection/encode').Argument} Argument */
 
 /** @type {Record<string, (name: string) => Error>} */
@@ -32,13 +34,16 @@ const REJECTIONS = {
 };
 
 const QUIT = new Set(['quit']);
+/** Without a connection, these commands are rejected too, but their handlers still end the transaction or the watch. */
+const ENDS_TRANSACTION = new Set(['quit', 'exec', 'discard']);
+const ENDS_WATCH = new Set(['quit', 'unwatch']);
 const SUBSCRIPTIONS = new Set(
   'quit subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe'.split(' ')
 );
 
 /**
  * @param {CoreParts} core
- * @param {'closed' | 'offline' | 'monitoring' | 'subscriber'} reason
+ * @param {Rejection} reason
  * @param {Promise<void>} [when]
  * @returns {CommandSink} a sink that rejects every command
  */
@@ -49,10 +54,12 @@ function rejectingSink(core, reason, when = Promise.resolve()) {
     core.metrics.failed(error, commands);
     return core.reportUnhandled(when.then(() => Promise.reject(error)));
   };
+  const endsState = core.transaction ? ENDS_TRANSACTION : ENDS_WATCH;
   return {
+    rejection: reason,
     request: (name) => reject(name, 1),
     requestGroup: ({ name, commands }) => reject(name, commands.length),
-    allowedCommands: QUIT
+    allowedCommands: reason === 'offline' ? endsState : QUIT
   };
 }
 

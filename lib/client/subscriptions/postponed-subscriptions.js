@@ -9,7 +9,7 @@ const { bytesOf } = require('../../connection/encode');
 const { CommandError } = require('../../errors');
 
 /** @typedef {import('../../connection/encode').Argument} Argument */
-/** @typedef {import('./subscriber').Kind} Kind */
+/** @typedef {import('./channels').Kind} Kind */
 /**
  * @typedef {object} Call a call of `subscribe()`, `psubscribe()` or `ssubscribe()`
  * @property {Kind} kind

@@ -1,19 +1,20 @@
 'use strict';
 
 const { IDEMPOTENT, SUBSCRIPTION } = require('../../commands/delivery');
-const { performance } = require('../../clock');
+const { clearTimeout, performance, setTimeout } = require('../../clock');
+const { RESUBSCRIBE_DELAY_MS } = require('../../connection/durations');
 const { RedisError, ReplyError } = require('../../errors');
-const { bytesOf } = require('../../connection/encode');
+const { mayHaveRun } = require('../wanted-state');
+const { Channels } = require('./channels');
 
-/** @typedef {import('../../connection/encode').Argument} Argument */
+/** @import { Argument } from '../../connection/encode' */
+/** @import { Channel, Kind } from './channels' */
 
-const UNSUBSCRIBE_COMMANDS = {
-  subscribe: 'unsubscribe',
-  psubscribe: 'punsubscribe',
-  ssubscribe: 'sunsubscribe'
-};
-/** @typedef {keyof typeof UNSUBSCRIBE_COMMANDS} Kind */
-const KINDS = /** @type {Kind[]} */ (Object.keys(UNSUBSCRIBE_COMMANDS));
+/** @type {Kind[]} */
+const KINDS = ['subscribe', 'psubscribe', 'ssubscribe'];
+const FLAGS = IDEMPOTENT | SUBSCRIPTION;
+/** Unsubscribing from this channel changes nothing, and makes the server report its count. */
+const UNUSED_CHANNEL = 'redis-native:unused';
 
 /** The types of push message that carry a published message. */
 const MESSAGE = /^[ps]?message$/;
@@ -21,27 +22,29 @@ const MESSAGE = /^[ps]?message$/;
 /** @param {unknown} part is null in the invalidation of all keys */
 const toMessageText = (part) => String(part ?? '');
 
-/** The subscriptions of a client. They are restored on each new connection. */
+/** @param {Channel[]} channels */
+const namesOf = (channels) => channels.map(({ name }) => name);
+
+const ignore = () => undefined;
+
+/** Owns the subscriptions of a client. They are sent again on each new connection, and after an unknown outcome. */
 class Subscriber {
   #options;
   #deadline;
   #events;
   #router;
   #onCountChange;
-  /**
-   * The application's subscriptions, indexed by the bytes of the channel or pattern.
-   * @type {Record<Kind, Map<string, Argument>>}
-   */
-  #desired = { subscribe: new Map(), psubscribe: new Map(), ssubscribe: new Map() };
-  /**
-   * The counts that the server has reported. It counts channels and patterns together, and shard channels
-   * separately.
-   */
+  #kinds = KINDS.map((kind) => new Channels(kind));
+  /** The counts that the server has reported. They decide about subscriber mode, but not about what is restored. */
   #counts = { shared: 0, sharded: 0 };
+  #isConnected = false;
+  /** The number of lost connections. If it changes during a request, either connection may have sent the reply. */
+  #losses = 0;
+  /** @type {NodeJS.Timeout | undefined} */
+  #timer;
   /**
-   * The time and reason of a lost connection, until the subscriptions are restored. It is null if the
-   * application has closed the connection.
-   * @type {{at: number, reason: string} | null | undefined}
+   * The time and reason of a lost connection, until the subscriptions are restored.
+   * @type {{at: number, reason: string} | undefined}
    */
   #loss;
 
@@ -70,15 +73,18 @@ class Subscriber {
     return this.#counts.shared + this.#counts.sharded;
   }
 
-  /** @param {Argument} channel */
-  hasChannel(channel) {
-    return this.#desired.subscribe.has(bytesOf(channel));
+  /** The server has no subscription, and none is pending. */
+  get isEmpty() {
+    return this.#kinds.every(({ isEmpty }) => isEmpty);
   }
 
-  /** @returns {Array<[Kind, Argument[]]>} the application's subscriptions, for each kind that it uses */
-  list() {
-    const kinds = KINDS.filter((kind) => this.#desired[kind].size > 0);
-    return kinds.map((kind) => [kind, [...this.#desired[kind].values()]]);
+  get #restores() {
+    return this.#options.autoResubscribe !== false;
+  }
+
+  /** @param {Argument} channel */
+  hasChannel(channel) {
+    return this.#kinds[0].find(channel)?.state.value === true;
   }
 
   /**
@@ -89,45 +95,94 @@ class Subscriber {
    * @returns {Promise<number | string>} the number of subscriptions that the server reports
    */
   async run(name, args, deadline, flags = 0) {
-    const kind = KINDS.find((one) => UNSUBSCRIBE_COMMANDS[one] === name);
-    if (kind === undefined) return this.#subscribe(/** @type {Kind} */ (name), args, deadline, flags);
-    const desired = this.#desired[kind];
-    const channels = args.length > 1 ? args.slice(1) : [...desired.values()];
-    // The connection may be lost before the reply. The channels are removed first, so that they are not
-    // restored.
-    const ended = channels.filter((channel) => desired.delete(bytesOf(channel)));
-    if (ended.length > 0) return this.#send(name, ended, deadline, flags);
-    return this.#options.stringNumbers ? String(this.size) : this.size;
+    const group = this.#kinds[KINDS.indexOf(/** @type {Kind} */ (name.replace('unsubscribe', 'subscribe')))];
+    const subscribes = name === group.kind;
+    const named = args
+      .slice(1)
+      .flatMap((one) => (subscribes ? group.findOrAdd(one) : (group.find(one) ?? [])));
+    const channels = subscribes || args.length > 1 ? named : group.all;
+    if (!subscribes && channels.length === 0)
+      return this.#options.stringNumbers ? String(this.size) : this.size;
+
+    const reply = this.#send(group, subscribes, channels, { deadline, flags });
+    // Messages that are published before the end of the tick would be missed, so the command is sent at once.
+    this.#router.main.batch.flush();
+    return reply;
   }
 
   /**
-   * @param {Kind} kind
-   * @param {Argument[]} args
-   * @param {number} deadline
-   * @param {number} flags
+   * Ends the subscriptions before a command, and renews them after it, all in one write.
+   * @template T
+   * @param {() => T} send
+   * @returns {{reply: T, names: Argument[]}} `names` has the words of the commands that renew them
    */
-  async #subscribe(kind, [, ...channels], deadline, flags) {
-    const desired = this.#desired[kind];
-    const added = channels.filter((channel) => !desired.has(bytesOf(channel)));
-    for (const channel of added) desired.set(bytesOf(channel), channel);
-    try {
-      return await this.#send(kind, channels, deadline, flags);
-    } catch (error) {
-      for (const channel of added) desired.delete(bytesOf(channel));
-      throw error;
+  suspendFor(send) {
+    const { main } = this.#router;
+    const groups = this.#kinds.filter(({ wanted }) => wanted.length > 0);
+
+    main.batch.flush();
+    for (const group of groups) {
+      const name = group.command(false);
+      const names = namesOf(group.wanted);
+      // If UNSUBSCRIBE fails, so does the command, which reports the error.
+      main.requestInternal(name, [name, ...names], FLAGS, this.#deadline, names.length).catch(ignore);
     }
+    const reply = send();
+    for (const group of groups) void this.#resend(group, true, group.wanted);
+    main.batch.flush();
+
+    return { reply, names: groups.flatMap(({ kind, wanted }) => [kind, ...namesOf(wanted)]) };
   }
 
   /**
-   * @param {string} name
-   * @param {Argument[]} channels
-   * @param {number} deadline
-   * @param {number} [moreFlags]
+   * Sends one command, and records its outcome for each channel.
+   * @param {Channels} group
+   * @param {boolean} subscribes
+   * @param {Channel[]} channels
+   * @param {{deadline: number, flags: number}} [caller] is missing if the client repeats the wanted state
    * @returns {Promise<number>}
    */
-  #send(name, channels, deadline, moreFlags = 0) {
-    const counts = this.#counts;
-    const flags = IDEMPOTENT | SUBSCRIPTION | moreFlags;
+  #send(group, subscribes, channels, caller) {
+    const losses = this.#losses;
+    const calls = channels.map(({ state }) => (caller ? state.begin(subscribes) : state.repeat()));
+
+    const settle = (/** @type {'confirmed' | 'unknown' | 'no effect'} */ outcome) => {
+      for (const [i, channel] of channels.entries()) {
+        const { state } = channel;
+        state.settle(calls[i], outcome);
+        // A lost connection has no subscriptions to end.
+        if (!this.#isConnected && !state.isPending && !(state.value && this.#restores)) state.reset(false);
+        group.prune(channel);
+      }
+      if (caller || outcome === 'confirmed') this.#resendUnknown(group, channels);
+      else if (channels.some(({ state }) => state.isUnknown)) this.#resendLater();
+    };
+
+    const reply = this.#request(group, subscribes, namesOf(channels), caller, () => {
+      settle('confirmed');
+      if (losses !== this.#losses) this.#recheck(group, channels);
+    });
+    reply.catch((error) => {
+      // Only the server can refuse to end a subscription. Otherwise an outage would bring the channel back.
+      const isKept = !subscribes || !caller || mayHaveRun(error);
+      // An error reply does not say which of several repeated channels it is about.
+      const counts = error instanceof ReplyError ? !caller && channels.length > 1 : isKept;
+      settle(counts ? 'unknown' : 'no effect');
+      if (!counts && !subscribes && losses !== this.#losses) this.#recheck(group, channels);
+    });
+    return reply;
+  }
+
+  /**
+   * @param {Channels} group
+   * @param {boolean} subscribes
+   * @param {Argument[]} names
+   * @param {{deadline: number, flags: number} | undefined} caller
+   * @param {() => void} onConfirmed runs before later replies and notices are handled
+   * @returns {Promise<number>}
+   */
+  #request(group, subscribes, names, caller, onConfirmed) {
+    const name = group.command(subscribes);
 
     // The server confirms each channel separately. The last confirmation has the final count.
     const read = (/** @type {unknown} */ reply) => {
@@ -135,17 +190,91 @@ class Subscriber {
         throw new RedisError(`the server did not confirm ${name.toUpperCase()}`, 'ERR_REDIS_PROTOCOL');
       }
       const [, , count] = reply;
-      const isSharded = name === 'ssubscribe' || name === 'sunsubscribe';
-      counts[isSharded ? 'sharded' : 'shared'] = Number(count);
-      this.#onCountChange();
+      this.#counts[group.counter] = Number(count);
+      onConfirmed();
+      this.#updateCounts();
       return count;
     };
 
-    const connection = this.#router.main;
-    const reply = connection.request(name, [name, ...channels], flags, deadline, channels.length, read);
-    // Messages that are published before the end of the tick would be missed, so the command is sent at once.
-    connection.batch.flush();
-    return reply;
+    const { main } = this.#router;
+    const args = [name, ...names];
+    if (caller) return main.request(name, args, FLAGS | caller.flags, caller.deadline, names.length, read);
+    return main.requestInternal(name, args, FLAGS, this.#deadline, names.length, read);
+  }
+
+  /**
+   * Follows a reply that may have come from an earlier connection.
+   * @param {Channels} group
+   * @param {Channel[]} channels
+   */
+  #recheck(group, channels) {
+    if (!this.#isConnected) return;
+    const wanted = this.#restores ? channels.filter(({ state }) => state.value) : [];
+    if (wanted.length > 0) void this.#resend(group, true, wanted);
+    else this.#askForCount(group);
+    this.#router.main.batch.flush();
+  }
+
+  /** @param {Channels} group */
+  #askForCount(group) {
+    if (this.#counts[group.counter] === 0) return;
+    this.#request(group, false, [UNUSED_CHANNEL], undefined, () => {
+      if (this.#counts[group.counter] === 0 && !this.#restores) group.lose(false);
+    }).catch(ignore);
+  }
+
+  /** Corrects the counts, which a lost connection does not report. */
+  #updateCounts() {
+    for (const { counter } of this.#kinds)
+      if (this.#kinds.every((group) => group.counter !== counter || group.isEmpty)) this.#counts[counter] = 0;
+    this.#onCountChange();
+  }
+
+  /**
+   * Sends the wanted state of channels again, and reports what the server rejects.
+   * @param {Channels} group
+   * @param {boolean} subscribes
+   * @param {Channel[]} channels
+   * @returns {Promise<Array<Error | undefined>>} the error for each channel that was sent, if any
+   */
+  async #resend(group, subscribes, channels) {
+    const current = channels.filter((one) => one.state.value === subscribes && group.find(one.name) === one);
+    if (current.length === 0) return [];
+
+    try {
+      await this.#send(group, subscribes, current);
+      return current.map(ignore);
+    } catch (/** @type {any} */ error) {
+      if (!(error instanceof ReplyError)) return current.map(() => error);
+      // One forbidden channel fails the whole command, so the channels are tried one by one.
+      if (current.length > 1)
+        return (await Promise.all(current.map((one) => this.#resend(group, subscribes, [one])))).flat();
+
+      // The call whose outcome is unknown may have succeeded before the server began to reject the channel.
+      const [{ name, state }] = current;
+      if (subscribes && !state.value) void this.#resend(group, false, [group.findOrAdd(name)]);
+      else this.#askForCount(group);
+      this.#events.emitError(error);
+      return [error];
+    }
+  }
+
+  /**
+   * @param {Channels} group
+   * @param {Channel[]} channels
+   */
+  #resendUnknown(group, channels) {
+    const unknown = channels.filter(({ state }) => state.isUnknown);
+    if (!this.#isConnected || unknown.length === 0) return;
+    for (const subscribes of [true, false]) void this.#resend(group, subscribes, unknown);
+  }
+
+  #resendLater() {
+    if (!this.#isConnected) return;
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      for (const group of this.#kinds) this.#resendUnknown(group, group.all);
+    }, RESUBSCRIBE_DELAY_MS).unref();
   }
 
   /**
@@ -153,59 +282,49 @@ class Subscriber {
    * @param {string} reason
    */
   lost(reason) {
-    if (this.size === 0) return;
-    if (this.#options.autoResubscribe !== false) {
-      this.#loss ??= { at: performance.now(), reason };
-      return;
-    }
-    for (const kind of KINDS) this.#desired[kind].clear();
-    this.#counts = { shared: 0, sharded: 0 };
-    this.#onCountChange();
+    if (this.size > 0 && this.#restores) this.#loss ??= { at: performance.now(), reason };
+    this.#forgetConnection();
   }
 
-  /**
-   * Suppresses the warning about missed messages, because the application has closed the connection itself.
-   */
-  closedByApplication() {
-    this.#loss = null;
+  /** Records that the client has closed. There is no warning about the messages that it misses. */
+  closed() {
+    this.#loss = undefined;
+    this.#forgetConnection();
   }
 
-  /** Corrects the counts for a new connection. An `unsubscribe()` that has failed has not updated them. */
-  #forgetUnsubscribed() {
-    const counts = this.#counts;
-    const desired = this.#desired;
-    if (desired.subscribe.size + desired.psubscribe.size === 0) counts.shared = 0;
-    if (desired.ssubscribe.size === 0) counts.sharded = 0;
-    this.#onCountChange();
+  #forgetConnection() {
+    this.#isConnected = false;
+    this.#losses++;
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+
+    for (const group of this.#kinds) group.lose(this.#restores);
+    if (!this.#restores) this.#counts = { shared: 0, sharded: 0 };
+    this.#updateCounts();
   }
 
   /** Restores the subscriptions on a new connection. */
   async connected() {
-    if (this.size === 0) return;
     // In a failover, a connection may be replaced without a notice that the old one was lost.
-    if (this.#loss === undefined) this.lost('the client switched to another server');
-    this.#forgetUnsubscribed();
+    if (this.#isConnected) this.lost('the client switched to another server');
+    this.#isConnected = true;
+    if (this.isEmpty && this.#loss === undefined && this.size === 0) return;
+    this.#updateCounts();
 
+    const losses = this.#losses;
+    // A first subscription that is still pending needs no second command.
+    const isRestored = (/** @type {Channel} */ { state }) => state.confirmed || !state.isPending;
+    const sent = this.#kinds.map((group) => this.#resend(group, true, group.all.filter(isRestored)));
+    this.#router.main.batch.flush();
+
+    const errors = (await Promise.all(sent)).flat();
+    for (const error of new Set(errors))
+      if (error && !(error instanceof ReplyError)) this.#events.emitError(error);
+    const restored = errors.filter((error) => error === undefined).length;
+
+    // If this connection is lost too, the next one reports the whole gap.
+    if (losses !== this.#losses) return;
     const loss = this.#loss;
-    let restored = 0;
-    let failed = 0;
-    const resubscribe = async (/** @type {Kind} */ kind, /** @type {Argument[]} */ channels) => {
-      try {
-        await this.#send(kind, channels, this.#deadline);
-        restored += channels.length;
-      } catch (error) {
-        // One forbidden channel fails the whole command, so the channels are tried one by one.
-        if (error instanceof ReplyError && channels.length > 1) {
-          await Promise.all(channels.map((channel) => resubscribe(kind, [channel])));
-          return;
-        }
-        failed++;
-        this.#events.emitError(error);
-      }
-    };
-    await Promise.all(this.list().map(([kind, channels]) => resubscribe(kind, channels)));
-
-    if (this.#loss !== loss) return;
     this.#loss = undefined;
     if (!loss) return;
 
@@ -213,7 +332,7 @@ class Subscriber {
       'REDIS_MESSAGES_MISSED',
       `messages may have been missed: the connection was lost (${loss.reason}) ` +
         `for ${Math.round(performance.now() - loss.at)} ms; ` +
-        `${restored} of ${restored + failed} subscriptions were restored`
+        `${restored} of ${errors.length} subscriptions were restored`
     );
   }
 

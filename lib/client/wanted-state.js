@@ -1,0 +1,94 @@
+'use strict';
+
+// The rule for commands that change the state of a connection (ARCHITECTURE.md, "Commands with connection state").
+
+/**
+ * One value that the application wants a connection to have, such as its database, or whether it is subscribed to a
+ * channel. Calls may settle in any order, because each has its own deadline. The last call that counts decides.
+ * @template T
+ */
+class WantedState {
+  /**
+   * The calls since the last confirmed one, in call order, without those that had no effect.
+   * @type {Array<{value: T}>}
+   */
+  #calls = [];
+  /** @type {Set<{value: T}>} */
+  #pending = new Set();
+
+  /** @param {T} confirmed */
+  constructor(confirmed) {
+    /** The value that a server has confirmed last. */
+    this.confirmed = confirmed;
+  }
+
+  /** The value after all calls, if the pending ones succeed. */
+  get value() {
+    return (this.#calls.at(-1) ?? { value: this.confirmed }).value;
+  }
+
+  get isPending() {
+    return this.#pending.size > 0;
+  }
+
+  /** Only sending `value` again can show what the server has. */
+  get isUnknown() {
+    return this.#calls.length > 0 && !this.isPending;
+  }
+
+  /** @param {T} value @returns {{value: T}} a pending call */
+  begin(value) {
+    const call = { value };
+    this.#calls.push(call);
+    this.#pending.add(call);
+    return call;
+  }
+
+  /** @returns {{value: T}} a pending call that repeats `value`, and replaces the call whose outcome is unknown */
+  repeat() {
+    const { value } = this;
+    if (this.isUnknown) this.#calls.pop();
+    return this.begin(value);
+  }
+
+  /**
+   * @param {{value: T}} call
+   * @param {'confirmed' | 'unknown' | 'no effect'} outcome
+   */
+  settle(call, outcome) {
+    this.#pending.delete(call);
+    const at = this.#calls.indexOf(call);
+    if (at === -1) return;
+
+    if (outcome === 'confirmed') {
+      this.confirmed = call.value;
+      this.#calls.splice(0, at + 1);
+    } else if (outcome === 'no effect') this.#calls.splice(at, 1);
+    else {
+      // An application may repeat a call for as long as the server hangs.
+      const isRepeated = (/** @type {{value: T}} */ other) =>
+        other.value === call.value && !this.#pending.has(other);
+      this.#calls = this.#calls.filter((other, i) => i >= at || !isRepeated(other));
+    }
+  }
+
+  /** Records that the current connection may lack the confirmed value. */
+  doubt() {
+    this.#calls.unshift({ value: this.confirmed });
+  }
+
+  /** @param {T} value replaces the outcomes of all calls that have settled */
+  reset(value) {
+    this.confirmed = value;
+    this.#calls = this.#calls.filter((call) => this.#pending.has(call));
+  }
+}
+
+/**
+ * @param {any} error of a command
+ * @returns {boolean} whether the server may have executed the command, and the client is still open
+ */
+const mayHaveRun = ({ code, executed }) => executed === 'maybe' && code !== 'ERR_REDIS_CLOSED';
+
+exports.WantedState = WantedState;
+exports.mayHaveRun = mayHaveRun;
