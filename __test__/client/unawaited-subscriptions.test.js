@@ -142,6 +142,20 @@ describe('a subscription that fails without a connection', () => {
     await hears(client, 'news');
   });
 
+  it('is ended if it has timed out, and the server rejects its repetition', async (t) => {
+    const client = connect();
+    await client.ping();
+    const faults = [{ until: assert.rejects(client.withOptions({ deadline: 200 }).subscribe('late')) }];
+    faults.push({ instead: ['no-such-command'] });
+    place.proxy.faultFor = ([name]) => (name === 'subscribe' ? faults.shift() : undefined);
+    t.after(() => {
+      place.proxy.faultFor = undefined;
+    });
+    await nextEvent(client, 'error');
+    assert.equal(await client.get('none'), null);
+    assert.deepEqual(await place.server.cli('PUBSUB', 'NUMSUB', 'late'), ['late', 0]);
+  });
+
   it('leaves subscriber mode if the last unsubscribe() has failed', async () => {
     const client = connect();
     await client.subscribe('news');

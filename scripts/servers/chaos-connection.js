@@ -2,7 +2,7 @@
 
 const net = require('node:net');
 const { performance } = require('node:perf_hooks');
-const { Push, RespParser } = require('./resp-parser');
+const { Push, RespParser, encodeCommand } = require('./resp-parser');
 
 /**
  * Commands of a handshake or a heartbeat. Cutting these would keep a client from ever reconnecting, and a
@@ -27,6 +27,15 @@ class Direction {
     this.queue = [];
     /** @type {NodeJS.Timeout | undefined} */
     this.timer = undefined;
+    this.isHeld = false;
+  }
+
+  /** @param {Promise<unknown>} until */
+  async hold(until) {
+    this.isHeld = true;
+    await until;
+    this.isHeld = false;
+    this.pump();
   }
 
   /** @param {Buffer | undefined} chunk */
@@ -37,7 +46,7 @@ class Direction {
 
   pump() {
     clearTimeout(this.timer);
-    while (this.queue.length > 0 && this.proxy.mode !== 'swallow') {
+    while (this.queue.length > 0 && this.proxy.mode !== 'swallow' && !this.isHeld) {
       const wait = this.queue[0].due - performance.now();
       if (wait > 0) {
         this.timer = setTimeout(() => this.pump(), wait);
@@ -121,8 +130,11 @@ class ProxyConnection {
   #fromClient(chunk) {
     if (this.isResetting) return;
 
+    const commands = this.#parse(this.requests, chunk);
+    if (this.proxy.faultFor && this.readable) return this.#applyFaults(commands);
+
     let isStep = false;
-    for (const { value } of this.#parse(this.requests, chunk)) {
+    for (const { value } of commands) {
       const isHandshake = HANDSHAKE.has(String(Array.isArray(value) ? value[0] : value).toUpperCase());
       this.unanswered.push(isHandshake);
       isStep ||= !isHandshake;
@@ -131,6 +143,17 @@ class ProxyConnection {
     const reset = isStep ? this.proxy.takeStep() : undefined;
     if (reset) this.#reset(reset, chunk);
     else this.toServer.push(chunk);
+  }
+
+  /** @param {Array<{value: any, bytes: Buffer}>} commands */
+  #applyFaults(commands) {
+    for (const { value, bytes } of commands) {
+      this.unanswered.push(HANDSHAKE.has(String(value[0]).toUpperCase()));
+      const fault = this.proxy.faultFor?.(value);
+      if (fault && 'arrives' in fault) return void this.#reset(fault, bytes);
+      if (fault && 'until' in fault) void this.toServer.hold(fault.until);
+      this.toServer.push(fault && 'instead' in fault ? Buffer.from(encodeCommand(fault.instead)) : bytes);
+    }
   }
 
   /**
@@ -173,6 +196,8 @@ class ProxyConnection {
    */
   #reply(value, bytes) {
     const outOfBand = value instanceof Push;
+    // RESP3 confirms a subscription with a push message.
+    if (outOfBand && String(value.items[0]).endsWith('subscribe')) this.unanswered.shift();
     const handshake = outOfBand || this.unanswered.shift();
     if (this.isResetting) return;
     if (!handshake && !this.cutting) this.cutting = this.proxy.takeReply();

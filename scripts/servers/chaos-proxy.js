@@ -26,6 +26,14 @@ const { freePort } = require('./free-ports');
  * @property {() => Promise<unknown>} [meanwhile] runs before the client notices the reset
  */
 
+/**
+ * What happens to one command.
+ * - `arrives` resets the connection, as in a `Reset`.
+ * - `until` holds the command and all later ones of its connection.
+ * - `instead` is sent to the server in its place.
+ * @typedef {Reset | {until: Promise<unknown>} | {instead: string[]}} Fault
+ */
+
 const MODES = new Set(['pass', 'delay', 'swallow', 'cut-before-reply', 'refuse']);
 const HOST = '127.0.0.1';
 
@@ -48,6 +56,8 @@ class ChaosProxy {
     this.plannedReset = undefined;
     /** @type {(reply: Buffer) => Buffer} changes each reply, except with TLS */
     this.rewriteReply = (reply) => reply;
+    /** @type {((command: string[]) => Fault | undefined) | undefined} sees every command, except with TLS */
+    this.faultFor = undefined;
     /** Connections ever accepted. */
     this.accepted = 0;
     /** @type {Set<ProxyConnection>} */
