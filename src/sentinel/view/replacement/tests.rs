@@ -284,3 +284,17 @@ fn the_missing_sentinels_of_a_deployment_that_was_set_up_again_are_reported_as_m
     assert!(warning.contains("1 of 3 Sentinels answer"), "{warning}");
     assert_eq!(view.foreign_warnings(&before).count(), 0);
 }
+
+#[test]
+fn a_retired_deployment_wins_the_client_back_from_a_majority_only_after_a_failover() {
+    for (epoch, master) in [(OLD_EPOCH, 7), (OLD_EPOCH + 1, 1)] {
+        let mut view = using_node_1(three_sentinels());
+        (0..3).for_each(|id| _ = view.apply(0, id, &refused().into()));
+        (1..3)
+            .for_each(|id| restart_as(&mut view, id, &format!("new-{id}"), reporting(node(7), 0)));
+        assert!(view.all_report(&node(7)));
+
+        restart_as(&mut view, 0, "old-0", reporting(node(1), epoch));
+        assert!(view.all_report(&node(master)), "epoch {epoch}");
+    }
+}

@@ -148,7 +148,6 @@ impl<'a> Schedule<'a> {
             let has_used = |exemption| self.progress.used_exemptions.contains(&exemption);
             self.coverage.had_no_master.add(1, has_used(Exemption::HadNoMaster));
             self.coverage.unreported.add(1, has_used(Exemption::Unreported));
-            self.coverage.used_before.add(1, has_used(Exemption::UsedBefore));
             self.coverage.distrusts_all.add(1, has_used(Exemption::DistrustsAll));
             self.coverage.awaits_epoch.add(1, has_used(Exemption::AwaitsHigherEpoch));
             self.coverage.late_return.add(1, has_used(Exemption::LateReturn));
@@ -220,7 +219,7 @@ fn the_client_makes_progress_through_hours_of_faults() {
     let mut coverage = Coverage::default();
     play_seeds(
         SEEDS,
-        &[911_095, 916_282, 3_001_310, 5_006_312, 5_006_320, 5_009_116, 5_014_597],
+        &[911_095, 916_282, 3_001_310, 5_006_312, 5_006_320, 5_009_116, 5_014_597, 5_017_219],
         |seed, runtime| {
             let mut schedule = Schedule::new(seed, runtime, &mut coverage);
             let result = schedule.play();

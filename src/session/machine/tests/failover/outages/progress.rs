@@ -27,7 +27,7 @@ const FORGET_MS: Millis = 60_000;
 /// An attempt to connect to a hung node fails after this time.
 const DIAL_MS: Millis = 10_100;
 
-/// Why the client may fail to use its working master. In the first three cases, it leaves for the master of another
+/// Why the client may fail to use its working master. In the first two cases, it leaves for the master of another
 /// deployment, because it sees the same as in a deliberate move.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Exemption {
@@ -37,9 +37,6 @@ pub enum Exemption {
     /// None of its own Sentinels reported the client's master: they were gone (seed 55), or reported an unreachable
     /// node (seeds 289 and 62453124). The client's attempt to reach that node can outlast their report (seed 5009116).
     Unreported,
-    /// The client has used that deployment before, and returns to it because its epoch is higher (seeds 5005699 and
-    /// 5006320).
-    UsedBefore,
     /// The client has no connection, and does not try its last master, because it takes every Sentinel that answers for
     /// one of another deployment (seed 424).
     DistrustsAll,
@@ -57,8 +54,6 @@ pub struct Progress {
     own: usize,
     /// The last connection has led to another deployment.
     has_left: bool,
-    /// Any connection has.
-    has_ever_left: bool,
     /// The client trusts a Sentinel of another deployment, and this exemption applied when it began to.
     pub trusts_stranger: bool,
     exemption: Option<Exemption>,
@@ -107,7 +102,6 @@ impl Progress {
 
         if let Some(peer) = &world.peer {
             let had_left = std::mem::replace(&mut self.has_left, peer.index == FOREIGN);
-            self.has_ever_left |= self.has_left;
             let has_accepted = self.accepting_since.is_some_and(|at| world.now > at + MAX_WAIT_MS);
             if !self.has_left {
                 self.own = peer.index;
@@ -132,19 +126,11 @@ impl Progress {
     }
 
     fn find_exemption(&self, world: &World) -> Option<Exemption> {
-        let highest_epoch = |is_foreign| {
-            let heard = (0..3).filter(|&id| world.hears(id)).map(|id| &world.sentinels[id]);
-            heard.filter(|it| it.is_foreign() == is_foreign).map(|it| it.epoch).max()
-        };
-
         if self.accepting_since.is_none() {
-            Some(Exemption::HadNoMaster)
-        } else if self.unreported_at.is_some_and(|at| world.now <= at + DIAL_MS) {
-            Some(Exemption::Unreported)
-        } else {
-            let returns = self.has_ever_left && highest_epoch(true) > highest_epoch(false);
-            returns.then_some(Exemption::UsedBefore)
+            return Some(Exemption::HadNoMaster);
         }
+        let was_unreported = self.unreported_at.is_some_and(|at| world.now <= at + DIAL_MS);
+        was_unreported.then_some(Exemption::Unreported)
     }
 
     fn is_master_accepting(&self, world: &World) -> bool {
