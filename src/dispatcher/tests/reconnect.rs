@@ -433,6 +433,25 @@ fn a_replay_is_kept_if_the_client_returns_to_the_promoted_node_before_it_is_sent
 }
 
 #[test]
+fn a_pending_replay_is_sent_after_a_reconnection_to_the_node_that_lacks_it() {
+    for flags in [INCR, SET] {
+        let mut harness = on_provisional_master();
+        harness.submit(&[("write n", flags)]);
+        harness.reply(&format!(":1\r\n{}", bulk(&promoted(100))));
+
+        harness.client.direct(Directive::Abandon);
+        harness.client.direct(Directive::Gate(Gate::Reads));
+        harness.connect(0, "process", &master(100));
+        assert!(!harness.sent().contains("write n"));
+
+        harness.connect(0, "process", &master(100));
+        harness.client.direct(Directive::Failover(FailoverStatus::None));
+        harness.client.direct(Directive::Gate(Gate::Open));
+        assert_eq!((harness.sent().contains("write n"), harness.lost()), (true, 0));
+    }
+}
+
+#[test]
 fn a_write_that_has_failed_is_not_replayed() {
     let mut harness = on_provisional_master();
     harness.submit(&[("incr n", INCR)]);

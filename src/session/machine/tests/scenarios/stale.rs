@@ -175,3 +175,21 @@ fn the_last_master_is_tried_after_the_reported_node_unless_it_may_have_been_repl
         }
     }
 }
+
+#[test]
+fn a_master_that_was_unreachable_once_is_not_left_for_a_minority_later() {
+    let mut harness = with_one_sentinel();
+    lose_connection(&mut harness);
+    harness.answer(0, reporting(1, 5));
+    let dial = harness.dialled(1).expect("the master is tried");
+    harness.input(Input::DialFailed(dial, refused()));
+    harness.run_for(1_000);
+    harness.answer(0, reporting(1, 5));
+    harness.finds(1, Role::Master);
+
+    lose_connection(&mut harness);
+    harness.answer(0, reporting(2, 5));
+    assert!(harness.dialled(2).is_none());
+    harness.finds(1, Role::Master);
+    assert!(harness.uses(1));
+}
