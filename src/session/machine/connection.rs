@@ -84,8 +84,8 @@ impl Machine {
         if !self.is_current(generation) {
             return;
         }
+        self.note_lost(now, "connection");
         let Some(connection) = self.connection.take() else { return };
-        self.note_lost(now, &connection.node, "connection");
 
         let delay = self.reconnect_delay(now.saturating_sub(connection.since));
         self.actions.push(Action::Detach { generation, reason: reason.to_owned() });
@@ -162,16 +162,16 @@ impl Machine {
     /// Stops sending to a node with the wrong role. Its replies are still accepted, because those commands were
     /// executed or refused.
     pub(super) fn on_demoted(&mut self, now: Millis, by: &str) {
-        let Some(connection) = &mut self.connection else { return };
-        if std::mem::replace(&mut connection.is_demoted, true) {
+        if self.serving().is_none() {
             return;
         }
-        let node = connection.node.clone();
+        self.note_lost(now, by);
+        let Some(connection) = &mut self.connection else { return };
+        connection.is_demoted = true;
         let age = now.saturating_sub(connection.since);
 
         if self.policy.wanted == WantedRole::Master {
             self.actions.push(Action::Cause("the server is a replica now".into()));
-            self.note_lost(now, &node, by);
         } else {
             self.actions.push(Action::Cause("the replica is not in sync with its master".into()));
         }

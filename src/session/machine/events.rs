@@ -30,6 +30,7 @@ impl Machine {
 
     /// Ends the delay before the next attempt, because a Sentinel reports that the master is up again.
     pub(super) fn on_master_up(&mut self, now: Millis) {
+        self.drop_false_alarm();
         if matches!(self.phase, Phase::Waiting { .. }) {
             self.seek(now);
         } else {
@@ -44,7 +45,9 @@ impl Machine {
         let current = self.serving();
         if current == Some(&to) {
             self.end_wait_for(&to);
-            return self.confirm(now, id, None);
+            self.confirm(now, id, None);
+            // A Sentinel that learns of a failover late may have just reported the previous master as down.
+            return self.drop_false_alarm();
         }
 
         let before = self.provisional.as_ref().and_then(|it| it.instead_of.as_ref());

@@ -1,7 +1,6 @@
 //! Collects the steps of a failover for the application's `failover` event.
 
 use super::Machine;
-use crate::address::Address;
 use crate::config::WantedRole;
 use crate::outbox::{FailoverReport, Notice, Step};
 use crate::sentinel::SentinelId;
@@ -15,13 +14,26 @@ impl Machine {
     /// Returns the current report, or starts one. An old report without a lost connection belongs to a failover that
     /// never happened, and is dropped.
     pub(super) fn report(&mut self, now: Millis) -> &mut FailoverReport {
-        let is_stable =
-            self.failover.is_none() && self.provisional.is_none() && self.serving().is_some();
+        let is_stable = self.is_stable();
         self.report.take_if(|report| {
             is_stable && report.latest().is_some_and(|at| now > at + MAX_REPORT_AGE_MS)
         });
         self.actions.extend(self.report.is_none().then_some(Action::BeginReport));
         self.report.get_or_insert_default()
+    }
+
+    fn is_stable(&self) -> bool {
+        self.failover.is_none() && self.provisional.is_none() && self.serving().is_some()
+    }
+
+    /// Drops a report of an alarm that has not led to a failover, so that the next failover does not count from there.
+    pub(super) fn drop_false_alarm(&mut self) {
+        let is_stable = self.is_stable();
+        self.report.take_if(|report| {
+            let last = report.moments.last().map(|moment| moment.step);
+            // A lost election is such an alarm, but a failover that its leader has aborted is reported.
+            is_stable && !report.aborted && matches!(last, Some(Step::Down | Step::Aborted))
+        });
     }
 
     pub(super) fn note(&mut self, now: Millis, step: Step, id: SentinelId) {
@@ -34,10 +46,12 @@ impl Machine {
         }
     }
 
-    pub(super) fn note_lost(&mut self, now: Millis, node: &Address, by: &str) {
+    /// Must be called before the connection is removed or marked as demoted, or an old report would be continued.
+    pub(super) fn note_lost(&mut self, now: Millis, by: &str) {
         if self.policy.fixed.is_none() && self.policy.wanted == WantedRole::Master {
+            let from = self.connection.as_ref().map(|connection| connection.node.clone());
             let report = self.report(now);
-            report.from.get_or_insert_with(|| node.clone());
+            report.from = report.from.take().or(from);
             report.note(Step::Lost, now, by);
         }
     }

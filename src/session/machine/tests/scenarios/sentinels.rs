@@ -250,3 +250,32 @@ fn a_report_omits_the_steps_of_a_failover_that_never_began() {
     harness.event(1, SentinelEvent::Switched { from: node(1), to: node(2) });
     assert!(harness.reports(|report| report.moments.iter().all(|moment| moment.at >= since)));
 }
+
+#[test]
+fn a_failover_does_not_count_from_an_earlier_alarm() {
+    let late_switch = SentinelEvent::Switched { from: node(3), to: node(1) };
+    for (end, pause) in
+        [(None, 70_000), (Some(SentinelEvent::Up), 5_000), (Some(late_switch), 5_000)]
+    {
+        for first_sign in 0..4 {
+            let mut harness = Harness::serving();
+            let generation = harness.machine.generation;
+            harness.event(0, SentinelEvent::Down);
+            if let Some(event) = &end {
+                harness.event(0, event.clone());
+            }
+            harness.wait(pause);
+
+            let since = harness.now;
+            match first_sign {
+                0 => harness.input(Input::ConnectionClosed(generation, "reset".into())),
+                1 => harness.input(Input::ConnectionRole(generation, Role::Replica)),
+                2 => harness.event(1, SentinelEvent::Down),
+                _ => harness.event(1, SentinelEvent::Selecting),
+            }
+            harness.event(1, SentinelEvent::Switched { from: node(1), to: node(2) });
+            harness.finds(2, Role::Master);
+            assert!(harness.reports(|it| it.moments[0].at >= since), "{end:?}, sign {first_sign}");
+        }
+    }
+}
