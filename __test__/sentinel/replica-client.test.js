@@ -3,7 +3,7 @@
 
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
-const { clientFor, sentinelsFor } = require('../support/fixtures');
+const { QUICK_SENTINELS, clientFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 test('a replica client reads what the master wrote and refuses writes at once', async (t) => {
@@ -15,4 +15,13 @@ test('a replica client reads what the master wrote and refuses writes at once', 
   await pollUntil(async () => (await replica.get('seen')) === 'by the replica');
   assert.equal((await replica.call('ROLE'))[0], 'slave');
   await assert.rejects(replica.set('seen', 'x'), { name: 'ReplyError', code: 'READONLY' });
+});
+
+test('a replica client leaves a hung replica that the Sentinels report as down', async (t) => {
+  const deployment = await sentinelsFor(t, { ...QUICK_SENTINELS, replicas: 1, sentinels: 1, quorum: 1 });
+  const { client } = clientFor(t, deployment, { role: 'slave', commandDeadline: 20_000 });
+  await pollUntil(async () => (await client.call('ROLE'))[0] === 'slave');
+
+  deployment.replicas[0].pause();
+  await pollUntil(async () => (await client.call('ROLE'))[0] === 'master');
 });

@@ -20,7 +20,7 @@ const POLLS_PER_LISTING: usize = 10;
 /// Sentinels that can replace their master do so within this time after they regard it as down.
 pub const FAILOVER_MS: Millis = 10_000;
 /// The only query that a client cannot do without.
-const ADDRESS: &str = "get-master-addr-by-name";
+pub(super) const ADDRESS: &str = "get-master-addr-by-name";
 
 /// Each query that the client can do without, its command, and the consequence.
 const OPTIONAL_QUERIES: [(&str, &str, &str); 4] = [
@@ -47,6 +47,8 @@ pub struct Answer {
     pub others: Vec<String>,
     /// The master, and the replicas that the Sentinel can reach.
     pub nodes: Vec<Address>,
+    /// The replicas that the Sentinel regards as down.
+    pub down_replicas: Vec<Address>,
 }
 
 /// What a Sentinel knows about its master.
@@ -195,6 +197,7 @@ impl Queries {
         let is_hidden = self.unavailable.contains("master");
         let reachable =
             replicas.iter().filter(|it| !has_flag(it, "s_down")).filter_map(node_address);
+        let down = replicas.iter().filter(|it| has_flag(it, "s_down")).filter_map(node_address);
         Answer {
             node: Some(node),
             epoch: details.get("config-epoch").and_then(|epoch| epoch.parse().ok()),
@@ -203,6 +206,7 @@ impl Queries {
             step: is_promoting(details).then(|| promotion_step(details, replicas)),
             others: Vec::new(),
             nodes: [master].into_iter().chain(reachable).collect(),
+            down_replicas: down.collect(),
         }
     }
 

@@ -386,6 +386,11 @@ impl View {
         self.reachable().next().is_some() && self.reachable().all(|sentinel| sentinel.reports(node))
     }
 
+    /// True if all Sentinels that know the group regard this replica as down.
+    pub fn all_report_down(&self, replica: &Address) -> bool {
+        self.answers().all(|answer| answer.node.is_none() || answer.down_replicas.contains(replica))
+    }
+
     /// True if a majority of all known Sentinels report this node. Unreachable ones count against it.
     pub fn majority_of_all_reports(&self, node: &Address) -> bool {
         let votes = self.reachable().filter(|sentinel| sentinel.reports(node)).count();

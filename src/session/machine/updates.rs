@@ -1,6 +1,6 @@
 //! Handles updates from Sentinels, and decides whether the master that they report replaces the current node.
 
-use super::{Machine, Phase};
+use super::{ConnectionState, Machine, Phase};
 use crate::address::Address;
 use crate::config::WantedRole;
 use crate::connection::Role;
@@ -118,12 +118,7 @@ impl Machine {
         match self.serving() {
             Some(current) if *current == node => self.on_agreement(now, id, answer),
             Some(_) if self.policy.wanted == WantedRole::Replica => {
-                // The current node was promoted, has lost its master, or was the only one available.
-                let is_fallback = self
-                    .connection
-                    .as_ref()
-                    .is_some_and(|connection| self.is_fallback(connection.role));
-                if is_fallback {
+                if self.needs_other_replica(answer) {
                     self.dial(node, Purpose::Serve, None);
                 }
             }
@@ -186,6 +181,16 @@ impl Machine {
         {
             self.dial(node, Purpose::Fallback, None);
         }
+    }
+
+    /// Whether a client that wants a replica leaves its node for the one in `answer`. A single Sentinel may be cut off
+    /// from a replica that works, so it counts only if the client gets no replies either.
+    fn needs_other_replica(&self, answer: &Answer) -> bool {
+        self.connection.as_ref().is_some_and(|ConnectionState { node, role, silence, .. }| {
+            let is_down = answer.down_replicas.contains(node)
+                && (silence.is_suspect() || self.view.all_report_down(node));
+            is_down || self.is_fallback(*role)
+        })
     }
 
     /// True if a replica is wanted, but the node was promoted, has lost its master, or was the only one available.

@@ -1,11 +1,13 @@
 //! A client that wants a replica.
 
-use super::{Harness, reporting};
+use super::{Harness, node, reporting};
 use crate::client::{Generation, Input};
 use crate::config::WantedRole;
 use crate::connection::Role;
 use crate::dispatcher::Refusal;
+use crate::sentinel::Answer;
 use crate::session::actions::Action;
+use crate::tests::support::tick;
 
 /// A client that reads from node 2, a replica.
 fn reading() -> (Harness, Generation) {
@@ -76,4 +78,26 @@ fn nothing_is_read_from_a_syncing_replica() {
     let (mut harness, generation) = reading();
     harness.input(Input::Refused(generation, Refusal::NotMaster));
     assert!(harness.paused(), "the replica reports that its data is stale");
+}
+
+#[test]
+fn a_replica_is_left_if_all_sentinels_report_it_as_down_or_one_does_while_it_is_silent() {
+    for (reports, silent, moves) in
+        [(0, 2_000, false), (2, 0, false), (1, 2_000, true), (3, 0, true)]
+    {
+        for (other, role) in [(3, Role::Replica), (1, Role::Master)] {
+            let (mut harness, _) = reading();
+            harness.input(tick(silent));
+            harness.all_answer(&reporting(other, 5));
+            for id in 0..reports {
+                harness.answer(id, Answer { down_replicas: vec![node(2)], ..reporting(other, 5) });
+            }
+
+            assert_eq!(harness.dialled(other).is_some(), moves, "{reports} reports, {silent} ms");
+            if moves {
+                harness.finds(other, role);
+                assert!(harness.uses(other));
+            }
+        }
+    }
 }
