@@ -73,7 +73,8 @@ impl Nat {
         timeout(TRANSLATION_TIMEOUT, answer).await.unwrap_or_else(|_| announced.clone())
     }
 
-    fn lookup(&self, announced: &Address) -> Option<Address> {
+    /// The translation that is known already, if any.
+    pub fn lookup(&self, announced: &Address) -> Option<Address> {
         self.known().get(announced).cloned()
     }
 

@@ -112,6 +112,8 @@ struct State {
     access: Option<Access>,
     /// The state that was last reported to the group.
     is_up: bool,
+    /// No poll has succeeded since the last login.
+    awaits_first_poll: bool,
     /// The shorter of the two is taken as the latency of the network.
     last_round_trips: Option<[Millis; 2]>,
     /// When and how the last lookup of the name has failed, if it has.
@@ -145,10 +147,16 @@ impl Peer {
         loop {
             let session = async {
                 let connections = self.connect(None).await?;
-                // The next attempt is made at once. If it is refused, the Sentinel's process has ended, which
-                // matters during a failover.
-                delay = 0;
-                Err::<(), _>(self.monitor(connections).await)
+                let connected_at = Instant::now();
+                let error = self.monitor(connections).await;
+
+                // After a useful connection, the next attempt is made at once. If it is refused, the Sentinel's process
+                // has ended, which matters during a failover.
+                let has_lasted = connected_at.elapsed() >= duration(MAX_RECONNECT_DELAY_MS);
+                if has_lasted && !self.state().awaits_first_poll {
+                    delay = 0;
+                }
+                Err::<(), _>(error)
             };
             if let Err(error) = contain_task(Box::pin(session)).await {
                 self.report_down(error);
@@ -194,7 +202,12 @@ impl Peer {
         (self.reports)(report);
     }
 
-    fn report_down(&self, error: Error) {
+    fn report_down(&self, mut error: Error) {
+        if let Some(dialled) =
+            self.config.nat.lookup(&self.address).filter(|it| *it != self.address)
+        {
+            error = error.hint(format_args!("natMap translates the address to {dialled}"));
+        }
         self.state().is_up = false;
         (self.reports)(PeerReport::Down(error.at(format!("Sentinel {}", self.address))));
     }
@@ -259,7 +272,13 @@ impl Peer {
         let (connection, allowance) = for_queries.into_multiplexed().await?;
         let subscribed = messages.is_some();
         self.state().access = Some(Access { subscribed, needless_password, run_id });
-        self.report(PeerReport::RoundTrip(self.round_trip()));
+
+        // The view needs the run id before another Sentinel lists this one, or it would be discovered a second time. But
+        // a data node accepts the login too, so once a first poll has failed, only a successful one counts.
+        let has_poll_failed = std::mem::replace(&mut self.state().awaits_first_poll, true);
+        if !has_poll_failed {
+            self.report(PeerReport::RoundTrip(self.round_trip()));
+        }
 
         let queries = Queries::new(connection, self.group.clone(), allowance);
         Ok(Connections { queries, messages, credentials })
@@ -390,6 +409,7 @@ impl Peer {
                 Err(error) => return error,
             };
 
+            self.state().awaits_first_poll = false;
             self.report(PeerReport::RoundTrip(self.round_trip()));
             for report in reports {
                 self.report(report);
