@@ -2,6 +2,7 @@
 
 use super::event::CHANNELS;
 use super::metered::{Allowance, Metered};
+use super::query::ADDRESS;
 use crate::error::{Error, is_unavailable_command};
 use crate::login::Credentials;
 use futures_util::{Stream, StreamExt};
@@ -17,7 +18,7 @@ impl<T: AsyncRead + AsyncWrite + Unpin + Send> Transport for T {}
 
 pub type Messages = Pin<Box<dyn Stream<Item = redis::Msg> + Send>>;
 
-/// A connection on which `AUTH` was sent, if there is a password.
+/// A connection on which `AUTH` was sent, if the credentials call for it.
 pub struct Authenticated {
     stream: Metered<Box<dyn Transport>>,
     allowance: Allowance,
@@ -38,7 +39,10 @@ impl Authenticated {
         let stream = Metered::new(transport, allowance.clone());
         let mut this = Self { stream, allowance, auth_error: None, run_id: None };
 
-        let auth = credentials.auth_command().filter(|_| credentials.password.is_some());
+        // A user without a password may not exist, or have fewer permissions than the default user.
+        let logs_in = credentials.password.is_some()
+            || (credentials.username.is_some() && this.denies_default_user().await?);
+        let auth = credentials.auth_command().filter(|_| logs_in);
         if let Some(auth) = &auth {
             this.write(auth).await;
         }
@@ -62,6 +66,18 @@ impl Authenticated {
                 .map_err(|error| blame_login(error, this.auth_error.as_deref(), credentials))?;
         }
         Ok(this)
+    }
+
+    /// Tries the query that the client cannot do without.
+    async fn denies_default_user(&mut self) -> Result<bool, Error> {
+        self.write(&redis::cmd("sentinel").arg(ADDRESS).arg("").get_packed_command()).await;
+        let reply = self.read_line().await?;
+        // No master has an empty name, but a proxy may return its host and port for any name.
+        if reply == "*2" {
+            self.read_bulk_string().await?;
+            self.read_bulk_string().await?;
+        }
+        Ok(reply.strip_prefix('-').is_some_and(|text| Error::from_reply(text).is_auth()))
     }
 
     /// Errors are left to the next read: the Sentinel may have sent its reason before it closed the connection.
