@@ -86,14 +86,14 @@ describe('checkServerIdentity', () => {
     );
   });
 
-  it('is also called for a resumed session', async (t) => {
+  it('is called again for a reconnection, which resumes no session', async (t) => {
     const { open, drop, seen } = await serve(t, chain);
     let calls = 0;
     const client = open({ ca: chain.ca, checkServerIdentity: () => void calls++ });
     await client.echo('a');
     drop();
     await nextEvent(client, 'ready');
-    assert.deepEqual([seen.resumed, calls], [[false, true], 2]);
+    assert.deepEqual([seen.resumed, calls], [[false, false], 2]);
   });
 
   it('applies to Sentinels and to the connections of blocking commands, separately for each client', async (t) => {
@@ -125,13 +125,13 @@ describe('checkServerIdentity', () => {
 });
 
 describe('a server that was accepted is rejected', () => {
-  it('once its certificate has expired, although it resumes the session', async (t) => {
+  it('once its certificate has expired, at the next reconnection', async (t) => {
     const chain = certificateChain({}, { days: [-1, 4 / 86_400] });
     const { open, drop, seen } = await serve(t, chain);
     const client = open({ ca: chain.ca }).on('ready', drop);
     const { message } = await nextEvent(client, 'error');
     assert.match(message, /certificate expired 0 days ago/);
-    assert.deepEqual(seen.resumed.slice(0, 2), [false, true]);
+    assert.deepEqual(seen.resumed.slice(0, 2), [false, false]);
   });
 
   it('while its CA is not among the default CAs', async (t) => {

@@ -76,6 +76,16 @@ describe('a Redis with TLS', async () => {
     assert.ok(answers.every((text, i) => text === String(i)));
   });
 
+  it('is reached again on TLS 1.2 with a client certificate and no session cache', { skip }, async (t) => {
+    const redis = await tlsRedisFor(t, { clientAuth: true });
+    const client = open({ ca, ...pairOf(certificates.client), maxVersion: 'TLSv1.2' }, redis);
+    await client.config('SET', 'tls-session-caching', 'no');
+    for (let i = 0; i < 3; i++) {
+      client.disconnect(true);
+      assert.ifError(await Promise.race([nextEvent(client, 'ready'), nextEvent(client, 'error')]));
+    }
+  });
+
   it('that does not trust the client certificate causes an error with its alert', { skip }, async (t) => {
     const tls = { ca, ...pairOf(certificates.strangeClient) };
     const error = await refusal(tls, await tlsRedisFor(t, { clientAuth: true }));

@@ -5,8 +5,6 @@ use crate::address::Address;
 use crate::config::Config;
 use crate::error::Error;
 use crate::tls::{TlsContext, handshake_error, handshake_timed_out};
-use rustls::ClientConfig;
-use rustls::client::Resumption;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::AsyncWriteExt;
@@ -44,10 +42,8 @@ async fn handshake(
     server: &Address,
 ) -> Result<(), Error> {
     let tcp = connect_stream(config, server).await?;
-    let mut settings = ClientConfig::clone(&*context.config().await);
-    settings.resumption = Resumption::disabled();
     let connecting =
-        TlsConnector::from(Arc::new(settings)).connect(context.name_for(&server.host)?, tcp);
+        TlsConnector::from(context.config().await).connect(context.name_for(&server.host)?, tcp);
     let mut stream = connecting.await.map_err(|error| handshake_error(&server.host, &error))?;
     context.record_handshake(server, stream.get_ref().1);
     // Without the closing alert, the server would log an error.

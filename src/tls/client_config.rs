@@ -9,6 +9,7 @@ use super::pem;
 use super::trust::TrustedCas;
 use super::verifier::{AcceptAny, Verifier};
 use crate::error::Error;
+use rustls::client::Resumption;
 use rustls::client::danger::ServerCertVerifier;
 use rustls::crypto::{CryptoProvider, ring};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -22,7 +23,6 @@ use zeroize::Zeroizing;
 /// The result of loading the certificates and the key.
 pub struct Loaded {
     pub config: Arc<ClientConfig>,
-    pub verifier: Arc<dyn ServerCertVerifier>,
     pub trusted: TrustedCas,
     pub client_dates: ChainDates,
 }
@@ -58,9 +58,9 @@ pub fn load(
         .with_protocol_versions(&versions)
         .map_err(|error| Error::configuration(format!("tls: {error}")))?
         .dangerous()
-        .with_custom_certificate_verifier(Arc::clone(&verifier));
+        .with_custom_certificate_verifier(verifier);
 
-    let (config, client_dates) = match (&options.cert, &options.key) {
+    let (mut config, client_dates) = match (&options.cert, &options.key) {
         (Some(cert), Some(key)) => {
             let mut identity = client_identity(cert, key, openssl)?;
             let cas = trusted.current();
@@ -81,7 +81,10 @@ pub fn load(
         }
     };
 
-    Ok(Loaded { config: Arc::new(config), verifier, trusted, client_dates })
+    // A resumed session is not verified again. And with `tls-session-caching no` and client certificates, Redis issues
+    // tickets, but fails each handshake that presents one.
+    config.resumption = Resumption::disabled();
+    Ok(Loaded { config: Arc::new(config), trusted, client_dates })
 }
 
 /// The algorithms of rustls that the defaults of Node.js allow.

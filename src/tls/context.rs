@@ -4,7 +4,7 @@
 //! If the new contents cannot be used, the previous ones stay in use.
 
 use super::client_config::{Loaded, load};
-use super::errors::{explained, failed};
+use super::errors::failed;
 use super::expiry::{CertificateKind, Expiry, Validity, chain_dates};
 use super::issuers::{lasting_chain, presented_chain};
 use super::openssl::OpenSsl;
@@ -14,9 +14,8 @@ use crate::address::Address;
 use crate::error::Error;
 use crate::outbox::{IdentityCheck, Notice, Server};
 use crate::sync::Lock;
-use rustls::client::Resumption;
 use rustls::pki_types::{ServerName, UnixTime};
-use rustls::{ClientConfig, CommonState, HandshakeKind};
+use rustls::{ClientConfig, CommonState};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
@@ -167,38 +166,26 @@ impl TlsContext {
         address: &Address,
         connection: &CommonState,
     ) -> Result<(), Error> {
-        if let Err(error) = self.verify(server, &address.host, connection).await {
-            // The next handshake must be a full one, because the server may have a new certificate.
-            Arc::make_mut(&mut self.state().loaded.config).resumption = Resumption::default();
-            return Err(error);
-        }
+        self.ask_identity(server, &address.host, connection).await?;
         self.record_handshake(address, connection);
         self.warn_about_expiry();
         Ok(())
     }
 
-    async fn verify(
+    /// Lets JavaScript check the server's name, unless the handshake has done so.
+    async fn ask_identity(
         &self,
         server: Server,
         host: &str,
         connection: &CommonState,
     ) -> Result<(), Error> {
-        let sent = connection.peer_certificates().unwrap_or_default();
-        let name = self.name_for(host)?;
-        // rustls does not verify a resumed session, but a certificate may have expired, or the default CAs changed.
-        if connection.handshake_kind() == Some(HandshakeKind::Resumed) {
-            let verifier = Arc::clone(&self.state().loaded.verifier);
-            let (own, others) = sent.split_first().ok_or_else(|| failed(host, "no certificate"))?;
-            let verdict = verifier.verify_server_cert(own, others, &name, &[], UnixTime::now());
-            verdict.map_err(|error| explained(host, &error))?;
-        }
-
         if !self.options.asks_identity {
             return Ok(());
         }
 
         let (respond, mut response) = mpsc::unbounded_channel();
         let trusted = self.state().loaded.trusted.current();
+        let sent = connection.peer_certificates().unwrap_or_default();
         let chain = presented_chain(sent, &trusted, self.openssl);
         let chain = chain.iter().map(|it| it.der.to_vec()).collect();
         let check = IdentityCheck { server, name: self.expected_name(host).into(), chain, respond };
@@ -211,11 +198,6 @@ impl TlsContext {
 
     /// Records when the certificates of a completed handshake expire.
     pub fn record_handshake(&self, server: &Address, connection: &CommonState) {
-        // A resumed session reports the certificates of an earlier handshake.
-        if connection.handshake_kind() == Some(HandshakeKind::Resumed) {
-            return;
-        }
-
         let mut state = self.state();
         let State { loaded, expiry, .. } = &mut *state;
         let mut dates = Vec::new();

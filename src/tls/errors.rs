@@ -129,7 +129,7 @@ pub fn handshake_timed_out(limit: Duration) -> Error {
 }
 
 /// The error for a handshake with `host` that rustls or the verifier has ended.
-pub fn explained(host: &str, error: &rustls::Error) -> Error {
+fn explained(host: &str, error: &rustls::Error) -> Error {
     let reason = match error {
         rustls::Error::InvalidMessage(
             InvalidMessage::HandshakePayloadTooLarge | InvalidMessage::CertificatePayloadTooLarge,
