@@ -274,7 +274,7 @@ function inside() {
       assert.equal(error.code, 'ECONNREFUSED');
     });
 
-    it('with an unreachable address is not tried again at one whose handshake has failed', async (t) => {
+    it('with an unreachable address is tried once per lookup at one whose handshake has failed', async (t) => {
       names.set('full.test', { a: ['127.0.0.1', FILTERED] });
       let accepted = 0;
       const server = net.createServer((socket) => {
@@ -287,8 +287,8 @@ function inside() {
       const asked = questionsDuring(t, /^full/);
       open(t, 'full.test', { port: server.address().port, family: 4, connectTimeout: 60_000 });
 
-      await pollUntil(() => accepted > 0 && asked.length >= 4);
-      assert.equal(accepted, 1);
+      await pollUntil(() => accepted >= 3, { timeout: 30_000 });
+      assert.ok(accepted <= asked.length, `${accepted} connections after ${asked.length} lookups`);
     });
   });
 

@@ -4,7 +4,7 @@ use super::resolve::{Resolved, resolve};
 use super::tcp::connect;
 use crate::address::Address;
 use crate::error::Error;
-use futures_util::future::OptionFuture;
+use futures_util::future::{FutureExt, OptionFuture};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -32,8 +32,7 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
     set_up: impl Fn(TcpStream, SocketAddr) -> F,
     is_preferred: impl Fn(&T) -> bool,
 ) -> Result<T, Error> {
-    let mut candidates = Candidates::default();
-    candidates.add_new(addresses);
+    let mut candidates = Candidates::new(addresses);
     let mut connecting = FuturesUnordered::new();
     let mut setting_up = FuturesUnordered::new();
     let mut outcome = Outcome::default();
@@ -56,17 +55,20 @@ pub async fn connect_any<T, F: Future<Output = Result<T, Error>>>(
         let give_up_at = outcome.second_best.as_ref().map(|(_, at)| *at + BETTER_ADDRESS_WAIT);
         tokio::select! {
             Some((connected, ip)) = connecting.next() => {
-                candidates.on_ended(ip, connected.as_ref().is_err_and(Error::is_refused));
                 next_start = Instant::now();
                 match connected {
                     Ok(stream) => {
-                        setting_up.push(set_up(stream, ip));
+                        setting_up.push(set_up(stream, ip).map(move |result| (result, ip)));
                         next_start += HANDSHAKE_HEAD_START;
                     }
-                    Err(error) => outcome.note_connect_error(error),
+                    Err(error) => {
+                        candidates.on_ended(ip, true);
+                        outcome.note_connect_error(error);
+                    }
                 }
             }
-            Some(result) = setting_up.next() => {
+            Some((result, ip)) = setting_up.next() => {
+                candidates.on_ended(ip, result.as_ref().is_err_and(|error| !error.is_auth()));
                 next_start = Instant::now();
                 match result {
                     Ok(value) if is_preferred(&value) => return Ok(value),
@@ -101,11 +103,16 @@ struct Candidates {
     /// A lookup does not add these addresses again.
     known: Vec<SocketAddr>,
     untried: VecDeque<SocketAddr>,
-    connecting: Vec<SocketAddr>,
-    refused: Vec<SocketAddr>,
+    /// The client is connecting to these addresses, or is in the handshake.
+    pending: Vec<SocketAddr>,
+    failed: Vec<SocketAddr>,
 }
 
 impl Candidates {
+    fn new(found: Vec<SocketAddr>) -> Self {
+        Self { known: found.clone(), untried: found.into(), ..Self::default() }
+    }
+
     fn add_new(&mut self, mut found: Vec<SocketAddr>) {
         found.retain(|ip| !self.known.contains(ip));
         self.known.extend(&found);
@@ -113,23 +120,23 @@ impl Candidates {
     }
 
     fn start_next(&mut self) -> Option<SocketAddr> {
-        self.untried.pop_front().inspect(|ip| self.connecting.push(*ip))
+        self.untried.pop_front().inspect(|ip| self.pending.push(*ip))
     }
 
-    /// The server may be restarting, so the next lookup adds an address again that has refused.
-    fn on_ended(&mut self, ip: SocketAddr, is_refused: bool) {
-        self.connecting.retain(|other| *other != ip);
-        if is_refused {
+    /// The server may be restarting, so the next lookup adds a failed address again, while another one is still awaited.
+    fn on_ended(&mut self, ip: SocketAddr, may_retry: bool) {
+        self.pending.retain(|other| *other != ip);
+        if may_retry && !self.failed.contains(&ip) {
+            self.failed.push(ip);
+        }
+        if may_retry && !self.has_tried_all() {
             self.known.retain(|other| *other != ip);
-            if !self.refused.contains(&ip) {
-                self.refused.push(ip);
-            }
         }
     }
 
     /// Repeated attempts do not count, or they could keep each other going until the timeout.
     fn has_tried_all(&self) -> bool {
-        self.untried.iter().chain(&self.connecting).all(|ip| self.refused.contains(ip))
+        self.untried.iter().chain(&self.pending).all(|ip| self.failed.contains(ip))
     }
 }
 
@@ -170,8 +177,11 @@ async fn resolve_later(address: &Address, family: u8) -> Resolved {
 mod tests {
     use super::*;
     use socket2::{Domain, Socket, Type};
-    use std::future::pending;
+    use std::cell::Cell;
+    use std::future::{pending, ready};
+    use std::io::ErrorKind;
     use std::net::TcpListener;
+    use tokio::time::timeout;
 
     /// Listens but never accepts, so that further connections hang.
     fn full_listener() -> (Socket, Vec<Socket>, SocketAddr) {
@@ -224,6 +234,29 @@ mod tests {
         let (_listener, _waiting, hanging) = full_listener();
         let ((_a, first), (_b, second)) = (listener(), listener());
         assert_eq!(choose(&[first, second, hanging], None, None).await.ok(), Some(first));
+    }
+
+    #[tokio::test]
+    async fn repeats_a_failed_handshake_beside_a_silent_address_unless_the_login_was_rejected() {
+        let (_listener, _waiting, hanging) = full_listener();
+        let (_good, good) = listener();
+        let name = Address::new("127.0.0.1", good.port());
+
+        for (error, expected) in [
+            (Error::io("handshake", &ErrorKind::ConnectionReset.into()), (true, 3)),
+            (Error::from_reply("LOADING"), (true, 3)),
+            (Error::from_reply("WRONGPASS"), (false, 1)),
+        ] {
+            let attempts = Cell::new(0);
+            let set_up = |_, _| {
+                attempts.set(attempts.get() + 1);
+                ready(if attempts.get() < 3 { Err(error.clone()) } else { Ok(()) })
+            };
+            let resolved = Resolved { addresses: vec![hanging, good], slower: None };
+            let connecting = connect_any(resolved, &name, 0, set_up, |()| true);
+            let result = timeout(Duration::from_secs(10), connecting).await.expect("it ends");
+            assert_eq!((result.is_ok(), attempts.get()), expected, "{error}");
+        }
     }
 
     #[tokio::test]
