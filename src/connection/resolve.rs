@@ -65,7 +65,7 @@ pub struct Resolved {
     pub slower: Option<Shared<BoxFuture<'static, Vec<SocketAddr>>>>,
 }
 
-/// Returns the socket addresses of `address`. `family` is 4, 6, or 0 for both.
+/// Returns the socket addresses of `address`. `family` is 4, 6, or 0 for both, and applies only to a host name.
 pub async fn resolve(address: &Address, family: u8) -> Result<Resolved, Error> {
     RESOLVER.resolve(address, family).await
 }
@@ -84,10 +84,10 @@ impl Resolver {
         let host = without_needless_zone(&address.host);
         let port = address.port;
         if let Ok(ip) = host.parse::<IpAddr>() {
-            let is_wanted = family == 0 || ip.is_ipv4() == (family == 4);
-            let addresses = is_wanted.then_some(SocketAddr::new(ip, port)).into_iter().collect();
-            return Ok(Resolved { addresses, slower: None });
+            return Ok(Resolved { addresses: vec![SocketAddr::new(ip, port)], slower: None });
         }
+        // An IPv6 address with a zone needs the resolver.
+        let family = if family == 4 && host.contains('%') { 6 } else { family };
 
         let (found, slower) = match family {
             // The task records which lookup works, even if the caller has timed out by then.

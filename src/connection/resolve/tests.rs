@@ -235,7 +235,7 @@ async fn a_set_family_needs_one_lookup_and_an_ip_address_needs_none() {
         ("redis.test", 6, SIX, "[6]: v6 after 2000"),
         ("redis.test", 6, NONE, "[6]: family 6 failed after 2000"),
         ("192.0.2.1", 0, NONE, "[]: v4 after 0"),
-        ("192.0.2.1", 6, NONE, "[]:  after 0"),
+        ("192.0.2.1", 6, NONE, "[]: v4 after 0"),
         ("::1%lo", 6, NONE, "[]: v6 after 0"),
         ("fe80::1%lo", 6, SIX, "[6]: v6 after 2000"),
     ] {
