@@ -418,8 +418,7 @@ impl Dispatcher {
 
     fn admission(&self) -> Admission {
         let link = self.link.as_ref();
-        let grouping = link.filter(|_| self.settings.replica_wait.is_some());
-        Admission {
+        let mut admission = Admission {
             gate: self.node.gate(),
             is_connected: self.is_connected(),
             is_ending: link.is_some_and(Link::is_ending),
@@ -430,11 +429,15 @@ impl Dispatcher {
             was_paused: self.node.was_paused(),
             is_withholding: !self.queue.withheld().is_empty() && self.withholds_replies(),
             has_undecided: self.queue.has_undecided(),
-            end_of_group: grouping.map_or(u64::MAX, |link| {
-                link.group_commit.end_of_group(&self.queue, self.sends_only_passing())
-            }),
+            end_of_group: u64::MAX,
             end_of_search: self.reply_search.as_ref().map_or(u64::MAX, OversizedReplySearch::last),
+        };
+
+        if let Some(link) = link.filter(|_| self.settings.replica_wait.is_some()) {
+            let may_send = |request: &Request| admission.hold(request).is_none();
+            admission.end_of_group = link.group_commit.end_of_group(&self.queue, may_send);
         }
+        admission
     }
 
     /// Why writes wait while independent requests pass them (`order.rs`).

@@ -27,6 +27,8 @@ pub struct Queue {
     sent: VecDeque<Request>,
     /// The bytes of the last sent request and of its probe that the socket has not accepted yet.
     unsent_tail: usize,
+    /// How many requests were sent after the last one with [`Flags::AWAITS_REPLICAS`].
+    sent_since_write: usize,
     waiting: VecDeque<Request>,
     waiting_bytes: usize,
     /// The number of waiting requests with [`Flags::UNDECIDED`].
@@ -237,6 +239,9 @@ impl Queue {
             self.waiting_bytes -= request.len();
             self.unsent_tail = length.saturating_sub(written);
             written = written.saturating_sub(length);
+            let is_write = request.flags.contains(Flags::AWAITS_REPLICAS);
+            self.sent_since_write =
+                if is_write { 0 } else { self.sent_since_write.saturating_add(1) };
             self.sent.push_back(request);
         }
     }
@@ -336,6 +341,11 @@ impl Queue {
     pub fn waiting_after(&mut self, sequence: u64) -> impl Iterator<Item = &mut Request> {
         let from = self.index_after(sequence);
         self.waiting.range_mut(from..)
+    }
+
+    /// True if a request with [`Flags::AWAITS_REPLICAS`] is in flight.
+    pub fn has_sent_for_replicas(&self) -> bool {
+        self.sent.len() > self.sent_since_write
     }
 
     /// True if a non-idempotent command is in flight.

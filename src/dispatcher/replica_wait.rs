@@ -40,17 +40,16 @@ pub struct GroupCommit {
 impl GroupCommit {
     /// The last sequence that may be sent before the next `WAIT`. A command that blocks, subscribes or closes the
     /// connection must not get between a write and its `WAIT`.
-    /// With `only_passing`, no other waiting requests than those with [`Flags::PASSES`] are sent.
-    pub fn end_of_group(&self, queue: &Queue, only_passing: bool) -> u64 {
+    ///
+    /// This runs for each batch, so it stops at the first waiting request that is held for another reason.
+    pub fn end_of_group(&self, queue: &Queue, may_send: impl Fn(&Request) -> bool) -> u64 {
         if self.is_waiting {
             return 0;
         }
         let mut has_write = false;
-        let is_sendable =
-            |it: &&Request| !only_passing || it.flags.intersects(Flags::PASSES | Flags::INTERNAL);
-        let waiting = queue.waiting().iter().take_while(is_sendable);
+        let waiting = queue.waiting().iter().take_while(|request| may_send(request));
 
-        for request in queue.withheld().iter().chain(queue.sent()).chain(waiting) {
+        for request in queue.withheld().iter().chain(Self::in_flight(queue)).chain(waiting) {
             if has_write
                 && request.flags.intersects(Flags::BLOCKING | Flags::SUBSCRIPTION | Flags::ADMIN)
             {
@@ -61,6 +60,12 @@ impl GroupCommit {
         u64::MAX
     }
 
+    /// The requests in flight, unless no write is among or before them. A hung server may have very many reads.
+    fn in_flight(queue: &Queue) -> impl DoubleEndedIterator<Item = &Request> {
+        let has_write = !queue.withheld().is_empty() || queue.has_sent_for_replicas();
+        has_write.then(|| queue.sent()).into_iter().flatten()
+    }
+
     /// Returns when the last write that needs a `WAIT` now was submitted.
     fn last_to_confirm(queue: &Queue, first_replicas: &FirstReplicas) -> Option<Millis> {
         let last = if first_replicas.holds_writes() {
@@ -68,7 +73,7 @@ impl GroupCommit {
             are_listed.then(|| queue.iter().find(|request| request.awaits_replicas()))?
         } else {
             // A blocking pop has changed nothing until its reply arrives.
-            let sent = queue.sent().iter().filter(|it| !it.flags.contains(Flags::BLOCKING));
+            let sent = Self::in_flight(queue).filter(|it| !it.flags.contains(Flags::BLOCKING));
             queue.withheld().iter().chain(sent).rfind(|request| request.awaits_replicas())
         };
         last.map(|request| request.submitted)

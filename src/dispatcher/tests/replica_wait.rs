@@ -3,8 +3,10 @@
 use super::harness::{BLPOP, Harness, INCR, READ, SET, bulk, master, promoted, role};
 use crate::config::ReplicaWait;
 use crate::connection::Probe;
-use crate::dispatcher::{Directive, Flags, Settings};
+use crate::dispatcher::replica_wait::GroupCommit;
+use crate::dispatcher::{Directive, Flags, Gate, Settings};
 use crate::resp::Tape;
+use std::cell::Cell;
 
 const WAIT: &str = "spublish redis-native:offset; wait 1 700";
 const CONFIRMED: &str = ":0\r\n:1\r\n";
@@ -254,4 +256,21 @@ fn a_blocking_pop_gets_only_one_probe_while_the_socket_is_full() {
 
     harness.client.dispatcher().flush();
     assert_eq!(harness.client.load().waiting, 1);
+}
+
+#[test]
+fn the_end_of_a_group_is_found_without_examining_the_requests_behind_a_held_one() {
+    let mut harness = Harness::waiting_for_replicas();
+    harness.client.direct(Directive::Gate(Gate::Reads));
+    harness.submit(&[("get k", READ); 10]);
+    harness.submit(&[("set k v", SET); 100]);
+
+    let examined = Cell::new(0);
+    let dispatcher = harness.client.dispatcher();
+    GroupCommit::default().end_of_group(dispatcher.queue(), |_| {
+        examined.set(examined.get() + 1);
+        false
+    });
+    assert_eq!(examined.get(), 1);
+    assert!(!dispatcher.queue().has_sent_for_replicas(), "the reads in flight are skipped too");
 }
