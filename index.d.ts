@@ -356,9 +356,9 @@ declare namespace createHelpers {
      */
     holdLimit?: number | undefined;
     /**
-     * The time between the checks with which the client tests its Redis server. Without Sentinels, the client
-     * checks an idle connection only if you set this option. Range: 20 to 600000. Default: 500 with
-     * Sentinels, otherwise none.
+     * The time between the client's checks of its server. Without Sentinels, it checks an idle connection
+     * only if you set this. Idle clients share their checks, so a server's short `timeout` can still
+     * disconnect them. Range: 20 to 600000. Default: 500 with Sentinels, otherwise none.
      */
     heartbeatInterval?: number | undefined;
     /**
@@ -431,8 +431,8 @@ declare namespace createHelpers {
      */
     path?: string | undefined;
     /**
-     * The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, a short
-     * name that has only an IPv6 address can lead to another server (docs/rare-cases.md). Default: `0`.
+     * The IP version for host names: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, a short name that
+     * has only an IPv6 address can lead to another server (docs/rare-cases.md). Default: `0`.
      */
     family?: Unchecked;
     /**
@@ -596,7 +596,10 @@ declare namespace createHelpers {
      * reads from the master. The values `'replica'` and `'slave-master'` mean the same. Default: `master`.
      */
     role?: 'master' | 'replica' | 'slave' | 'slave-master' | undefined;
-    /** The ACL user with which the client logs in to the Sentinels. */
+    /**
+     * The ACL user for the Sentinels. Without `sentinelPassword`, it applies only where the default user is
+     * denied.
+     */
     sentinelUsername?: string | undefined;
     /** The password for the Sentinels. Like `password`, it is a string or a function. */
     sentinelPassword?: Unchecked;
@@ -615,10 +618,10 @@ declare namespace createHelpers {
      */
     updateSentinels?: boolean | undefined;
     /**
-     * Translates the addresses that the servers announce into addresses that the app can reach, for example
-     * through NAT. The value is an object whose keys are the announced addresses as `host:port`, or a
-     * synchronous function that receives such an address. The client caches the results of the function. The
-     * environment variable takes pairs in the form `ANNOUNCED:PORT=REACHABLE:PORT`, separated by commas.
+     * Translates announced addresses into reachable ones, for example through NAT. Unlike in ioredis, it also
+     * translates the configured `host` and `sentinels`. It is an object with `host:port` keys, or a
+     * synchronous function of such an address, whose results are cached. The environment variable takes
+     * comma-separated `ANNOUNCED:PORT=REACHABLE:PORT` pairs.
      */
     natMap?: Record<string, Address> | ((announced: string) => Address | null | undefined) | undefined;
     /**

@@ -62,7 +62,7 @@ const OWN = {
     range: [20, 600_000],
     variable: 'JAMBONES_REDIS_HEARTBEAT_INTERVAL',
     description:
-      'The time between the checks with which the client tests its Redis server. Without Sentinels, the client checks an idle connection only if you set this option.'
+      "The time between the client's checks of its server. Without Sentinels, it checks an idle connection only if you set this. Idle clients share their checks, so a server's short `timeout` can still disconnect them."
   },
   suspectAfter: {
     default: 1000,
@@ -163,7 +163,7 @@ const SUPPORTED = {
     default: 0,
     variable: 'JAMBONES_REDIS_FAMILY',
     description:
-      "The IP version that the client uses: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, a short name that has only an IPv6 address [can lead to another server](rare-cases.md#the-name-server-drops-ipv6-queries)."
+      "The IP version for host names: 4 or `'IPv4'`, 6 or `'IPv6'`, or 0 for either. With 0, a short name that has only an IPv6 address [can lead to another server](rare-cases.md#the-name-server-drops-ipv6-queries)."
   },
   username: {
     type: 'string',
@@ -327,7 +327,8 @@ const SUPPORTED = {
   },
   sentinelUsername: {
     type: 'string',
-    description: 'The ACL user with which the client logs in to the Sentinels.'
+    description:
+      'The ACL user for the Sentinels. Without `sentinelPassword`, it applies only where the default user is denied.'
   },
   sentinelPassword: {
     type: 'Unchecked',
@@ -354,7 +355,7 @@ const SUPPORTED = {
     type: 'Record<string, Address> | ((announced: string) => Address | null | undefined)',
     variable: 'JAMBONES_REDIS_NAT_MAP',
     description:
-      'Translates the addresses that the servers announce into addresses that the app can reach, for example through NAT. The value is an object whose keys are the announced addresses as `host:port`, or a synchronous function that receives such an address. The client caches the results of the function. The environment variable takes pairs in the form `ANNOUNCED:PORT=REACHABLE:PORT`, separated by commas.'
+      'Translates announced addresses into reachable ones, for example through NAT. Unlike in ioredis, it also translates the configured `host` and `sentinels`. It is an object with `host:port` keys, or a synchronous function of such an address, whose results are cached. The environment variable takes comma-separated `ANNOUNCED:PORT=REACHABLE:PORT` pairs.'
   },
   protocol: {
     type: '2 | 3',

@@ -40,7 +40,7 @@ const IGNORED = {
   SNICallback: 'These options apply only to servers.',
   ALPNCallback: 'These options apply only to servers.',
   minDHSize: 'The client never uses finite-field Diffie-Hellman, to which this option applies.',
-  session: 'The client resumes TLS sessions automatically.',
+  session: 'The client resumes no TLS sessions.',
   enableTrace: 'These options do not affect the connection.',
   highWaterMark: 'These options do not affect the connection.',
   allowHalfOpen: 'The connection is closed when either side ends it.',
