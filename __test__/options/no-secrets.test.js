@@ -106,3 +106,29 @@ it('doctor shows no secret in text or JSON', async () => {
     }
   }
 });
+
+describe("a connection string in Azure's form is refused without showing its password", () => {
+  const strings = [
+    `cache.test:6380,password=${PASSWORD}=,ssl=True,abortConnect=False`,
+    `cache.test,Password=${PASSWORD}`,
+    `"cache.test:6380, ssl=True, password = a@${PASSWORD}"`,
+    `password=a,${PASSWORD},cache.test`
+  ];
+
+  for (const variable of ['JAMBONES_REDIS_HOST', 'JAMBONES_REDIS_SENTINELS']) {
+    it(`in ${variable}`, () => {
+      for (const value of strings) {
+        const text = complaint({ [variable]: value, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster' });
+        assert.match(text, new RegExp(`${variable} .*(password|credentials)`));
+        isClean(text, PASSWORD, variable);
+      }
+    });
+  }
+
+  it('in the options', () => {
+    const isRefusal = (error) => error.name === 'ConfigurationError' && !inspect(error).includes(PASSWORD);
+    const options = strings.flatMap((host) => [{ host }, { sentinels: [{ host }], name: 'mymaster' }]);
+    for (const given of [...options, ...strings.slice(0, 2)])
+      assert.throws(() => new Redis(given, { lazyConnect: true }), isRefusal);
+  });
+});

@@ -58,15 +58,21 @@ function maskedPath(file) {
 }
 
 /**
+ * @param {string} value
+ * @returns {boolean} whether it is a connection string as Azure shows it: `host:6380,password=...,ssl=True`
+ */
+const hasPasswordSetting = (value) => /(?<![\w?&])password\s*=/i.test(value);
+
+/**
  * Makes a value safe for an error message. It may be a URL with a password, so everything before the last `@`
  * is hidden. A URL without an `@` is shown only if it is just a host and a port.
  * @param {string} value
  * @returns {string}
  */
 function masked(value) {
-  if (looksLikeKeyMaterial(value)) return '***';
+  if (looksLikeKeyMaterial(value) || /password\s*=/i.test(value)) return '***';
   const at = value.lastIndexOf('@');
   return at < 0 ? value.replace(/:\/\/(?![\w.-]*(?::\d+)?$).*/s, '://***') : `***${value.slice(at)}`;
 }
 
-module.exports = { ConfigurationError, looksLikeKeyMaterial, masked, maskedPath };
+module.exports = { ConfigurationError, hasPasswordSetting, looksLikeKeyMaterial, masked, maskedPath };

@@ -1,7 +1,7 @@
 'use strict';
 
 const { isIPv6 } = require('node:net');
-const { ConfigurationError, looksLikeKeyMaterial } = require('../configuration-error');
+const { ConfigurationError, hasPasswordSetting, looksLikeKeyMaterial } = require('../configuration-error');
 const { quoteMasked } = require('./read');
 
 /** @typedef {{host: string, port?: number}} Address */
@@ -11,6 +11,8 @@ const SCHEME = /^(?:redis|valkey|sentinel|tcp):\/\/([^/]*)(?:\/0?)?$/i;
 
 /** Without brackets, the end of an IPv6 address cannot be distinguished from a port. */
 const BARE_IPV6 = /^[\da-f.]*:[\da-f.]*:[\da-f:.]*$/i;
+
+const CREDENTIALS_ADVICE = 'Set the host, the port and the credentials in separate variables.';
 
 /**
  * As in ioredis, text after the digits is ignored, as in `6380/tcp` and `6380:6379`. A letter, a comma or a
@@ -24,6 +26,11 @@ function parsePort(variable, value, { within, meaning }) {
   const port = Number(/^\+?(\d{1,5})(?![\w,]|\.(?:\d{3}|\d*[1-9]))/.exec(value)?.[1]);
   if (port >= 1 && port <= 65535) return port;
   const read = within === undefined ? `is ${quoteMasked(value)}` : `has the entry ${quoteMasked(within)}`;
+  if (hasPasswordSetting(value))
+    throw new ConfigurationError(
+      variable,
+      `${read}. Expected no password after the port. ${CREDENTIALS_ADVICE}`
+    );
   // Kubernetes sets <SERVICE>_PORT in every pod, and a service may well be called jambones-redis.
   const advice = value.startsWith('tcp://')
     ? 'Kubernetes sets this value for a service of that name. Set the variable in the pod, or set enableServiceLinks: false.'
@@ -72,7 +79,7 @@ function adviceFor(value) {
     return 'For TLS, set ENABLE_JAMBONES_REDIS_TLS=1, and give only the host.';
   if (/^(?:unix:|\/)/i.test(value)) return 'The path of a Unix socket can be given only in code: { path }.';
   if (BARE_IPV6.test(value)) return 'Put the IPv6 address in brackets: [::1]:6379.';
-  if (/[/@]/.test(value)) return 'Set the host, the port and the credentials in separate variables.';
+  if (/[/@]/.test(value) || hasPasswordSetting(value)) return CREDENTIALS_ADVICE;
   if (/["'`]/.test(value)) return 'Remove the quotation marks.';
   if (/[${}()<>]/.test(value)) return 'This is an unexpanded placeholder. Replace it with the host name.';
   return 'Give one host; several Sentinels belong in JAMBONES_REDIS_SENTINELS.';

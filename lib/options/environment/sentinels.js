@@ -1,7 +1,7 @@
 'use strict';
 
 const { isIPv6 } = require('node:net');
-const { ConfigurationError, looksLikeKeyMaterial } = require('../configuration-error');
+const { ConfigurationError, hasPasswordSetting, looksLikeKeyMaterial } = require('../configuration-error');
 const { BARE_IPV6, parsePort, splitAddress } = require('./address');
 const { readPassword } = require('./password');
 const { MISSING_VALUE_WORD, cleanValue, omitUndefined, quoteMasked, word } = require('./read');
@@ -69,8 +69,8 @@ function entriesOf(list) {
  */
 function parseSentinels(raw) {
   const list = cleanValue(raw);
-  // A password before an `@` may contain a comma, so single entries must not be quoted in an error.
-  if (list.includes('@')) throwInvalidEntry(list, LIST_FORMAT_ADVICE);
+  // A password may contain a comma, so single entries must not be quoted in an error.
+  if (list.includes('@') || hasPasswordSetting(list)) throwInvalidEntry(list, LIST_FORMAT_ADVICE);
   const entries = MISSING_VALUE_WORD.test(list) ? [] : entriesOf(list);
   // Pieces of a key or a certificate may look like host names.
   if (list.includes('-----') || entries.some(looksLikeKeyMaterial))
