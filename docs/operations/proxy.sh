@@ -66,7 +66,7 @@ install_proxy() {
     fail "Nothing was changed. SELinux is enforcing, and its policy for HAProxy does not allow these ports and files. Run HAProxy with haproxy.cfg in a container on the host network instead."
   provide_program
   # A broken file must not replace one that works.
-  sed "s|$FOLDER|$PWD|" haproxy.cfg >check.cfg
+  (umask 077 && sed "s|$FOLDER|$PWD|" haproxy.cfg >check.cfg)
   $PROGRAM -c -V -f check.cfg >/dev/null || fail "haproxy.cfg is invalid. A running proxy keeps its configuration."
   rm check.cfg
   install -d -m 700 $FOLDER

@@ -290,11 +290,20 @@ END
     fail "This server has version $version, and could not load the data of the master, which has $needed. Upgrade $PACKAGE, or the image in compose.yaml."
 }
 
+# A copy of the deployment folder may have lost its modes.
+make_private() { # FOLDER
+  chmod 700 "$1/redis" "$1/sentinel"
+  [ ! -f "$1/compose.yaml" ] || chmod 600 "$1/compose.yaml"
+  # A running server's temporary file may vanish meanwhile.
+  chmod -fR u=rwX,go= "$1/redis" "$1/sentinel" || true
+}
+
 install_configuration() {
   if uses_compose; then install -m 600 compose.yaml $FOLDER; fi
   rm -rf $FOLDER/new $FOLDER/sentinel
   install -d -m 700 $FOLDER/new
   cp -R redis sentinel $FOLDER/new
+  make_private $FOLDER/new
   use_current_master $FOLDER/new
   chown -R "$OWNER" $FOLDER/new
   # The server counts as installed once the folder redis is in place.
@@ -436,6 +445,7 @@ install_server() {
   check
   install -d -m 755 $FOLDER
   if is_installed; then
+    make_private $FOLDER
     update_certificates
   else
     if uses_compose; then
@@ -448,6 +458,7 @@ install_server() {
   fi
   for file in server.sh server.env prestop.sh verify.sh deployment.tar revisions; do
     [ ! -f $file ] || cmp -s $file $FOLDER/$file || install -m 600 $file $FOLDER
+    [ ! -f $FOLDER/$file ] || chmod 600 $FOLDER/$file
   done
   if ! uses_compose; then
     install -m 644 redis-node.service redis-watch.service /etc/systemd/system

@@ -31,10 +31,12 @@ proxy_hosts() { cat proxies 2>/dev/null || true; }
 # shellcheck disable=SC2029 # the action is expanded here
 run() { ssh "$1" sudo sh /etc/jambonz-redis/server.sh "$2"; } # SERVER ACTION
 
-# Unpacks stdin into a temporary folder on a host, and runs a script there.
+# Unpacks stdin into a temporary folder on a host, and runs a script there. tar sets the mode of the folder that it
+# unpacks into, so that folder is inside a private one.
 run_uploaded() { # HOST SCRIPT ACTION
   # shellcheck disable=SC2029 # the script and the action are expanded here
-  ssh -o ConnectTimeout=10 "$1" "d=\$(mktemp -d) && trap 'sudo rm -r \$d' EXIT && tar -C \$d -xf - && sudo sh \$d/$2 $3"
+  ssh -o ConnectTimeout=10 "$1" "d=\$(mktemp -d) && trap 'sudo rm -r \$d' EXIT &&
+    mkdir \$d/files && tar -C \$d/files -xf - && sudo sh \$d/files/$2 $3"
 }
 
 upload_server() { # SERVER ACTION
