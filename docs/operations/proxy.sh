@@ -8,6 +8,8 @@ FOLDER=/etc/jambonz-redis-proxy
 PROGRAM=/usr/sbin/haproxy
 MIN_VERSION=2.6
 PORT=6390
+# The exit code if a proxy that led to the master no longer does. servers.sh then changes no further host.
+NOT_JOINED=5
 FILES='haproxy.cfg haproxy.lua ca.crt proxy.sh'
 cd "$(dirname "$0")"
 
@@ -69,6 +71,7 @@ install_proxy() {
   (umask 077 && sed "s|$FOLDER|$PWD|" haproxy.cfg >check.cfg)
   $PROGRAM -c -V -f check.cfg >/dev/null || fail "haproxy.cfg is invalid. A running proxy keeps its configuration."
   rm check.cfg
+  if reaches_master; then trap '[ $? = 0 ] || reaches_master || exit $NOT_JOINED' EXIT; fi
   install -d -m 700 $FOLDER
   for file in $FILES; do
     cmp -s "$file" "$FOLDER/$file" && continue

@@ -9,7 +9,7 @@
 #   stop             stops both and keeps them from starting at boot; deletes nothing
 #   restart          restarts both with the installed version, or with the image in compose.yaml
 #   backup           saves both configuration files, because an older version cannot read those of a newer one
-#   restore          restarts a replica with the saved files and without data, which it then copies from the master
+#   restore          restarts a replica with the saved files and without data, and waits until it has the master's
 #   stop-sentinel
 #   start-sentinel   starts the Sentinel with TLS if the data node replicates with TLS
 # redis-node.service uses hand-over. servers.sh uses status, check-replies, is-master, master-replies, is-ahead,
@@ -21,6 +21,7 @@ MIN_VERSION=6.2
 # During a migration, each TLS port is this far above its plain-text port.
 TLS_ABOVE=100
 SYNC_TIMEOUT_SECONDS=300
+SENTINEL_START_SECONDS=30
 # A Sentinel in TILT mode waits for 30 s.
 TAKE_OVER_SECONDS=45
 # servers.sh recognises these exit codes.
@@ -210,8 +211,23 @@ check_folder() {
   accepts_password || has_newer_passwords || refuse_outdated "this server has other passwords."
 }
 
+# A file that this folder lacks stays as it is installed.
+after_install() { if [ -f "$1" ]; then echo "$1"; else echo "$FOLDER/$1"; fi; } # FILE
+
+has_wrong_key() {
+  command -v openssl >/dev/null || return 1
+  for kind in redis sentinel; do
+    key=$(after_install $kind/tls/redis.key) certificate=$(after_install $kind/tls/redis.crt)
+    if [ ! -f "$key" ] || grep -q ENCRYPTED "$key"; then continue; fi
+    public_key=$(openssl pkey -pubout -in "$key" 2>/dev/null) || return 0
+    [ "$public_key" = "$(openssl x509 -noout -pubkey -in "$certificate" 2>/dev/null)" ] || return 0
+  done
+  return 1
+}
+
 check() {
   check_folder
+  ! has_wrong_key || refuse "A redis.key of this server does not match its redis.crt. Run redis-native setup --renew."
   ! is_installed || return 0
   [ -f redis/tls/redis.key ] || refuse "This server has no certificate. Run redis-native setup --renew."
   if uses_compose; then
@@ -321,7 +337,13 @@ update_certificates() {
 
 reload_certificates() {
   # Setting the same path again makes the node read its files. If its certificate has expired, only a restart works.
-  [ "$(query_node CONFIG SET tls-cert-file "$(setting redis/redis.conf tls-cert-file)")" = OK ] || control restart redis
+  case $(query_node CONFIG SET tls-cert-file "$(setting redis/redis.conf tls-cert-file)") in
+  OK) ;;
+  *'Unable to update TLS'*)
+    fail "The data node rejects the new key or certificates, and could not start with them. Run redis-native setup --renew." $NOT_JOINED
+    ;;
+  *) control restart redis ;;
+  esac
   control restart sentinel
   rm reload-pending
   # The next server must not get a certificate that the others reject.
@@ -494,6 +516,7 @@ describe_snapshot() {
 
 # Prints facts for servers.sh, one on each line.
 print_status() {
+  if has_wrong_key; then echo wrong-key; fi
   is_installed || { echo not-installed && return; }
   cd $FOLDER
   epoch=$(sentinel_setting 'config-epoch mymaster')
@@ -628,16 +651,28 @@ check_replies() { # SECONDS HOST:PORT...
 
 # --- restart and restore -----------------------------------------------------------------------------------
 
+# Docker Compose also reports success for a container that ends at once.
+wait_for_both() {
+  wait_for_data
+  deadline=$(($(date +%s) + SENTINEL_START_SECONDS))
+  until query_own_sentinel MASTER | grep -q .; do
+    [ "$(date +%s)" -lt $deadline ] || fail "The Sentinel does not reply. Check its log."
+    sleep 0.5
+  done
+}
+
 restart() {
   if uses_compose; then docker compose pull --quiet; fi
   hand_over_container
   control restart redis
   control restart sentinel
-  wait_for_data
+  wait_for_both
 }
 
 restore_configuration() {
-  [ -f redis/redis.conf.backup ] || refuse "There is no backup of the configuration."
+  for file in redis/redis.conf sentinel/sentinel.conf; do
+    [ -s $file.backup ] || refuse "There is no backup of the configuration."
+  done
   # A master that starts without data would erase its replicas.
   master=$(grep '^replicaof ' redis/redis.conf) || refuse "This node is the master. Run redis-native failover first."
   control stop redis
@@ -646,6 +681,7 @@ restore_configuration() {
   cat sentinel/sentinel.conf.backup >sentinel/sentinel.conf
   if uses_compose; then docker compose down --volumes; else rm -rf "${DATA:?}"/*; fi
   start_both
+  wait_for_both
 }
 
 is_saving() { query_node INFO persistence | grep -qx 'rdb_bgsave_in_progress:1\|aof_rewrite_in_progress:1'; }

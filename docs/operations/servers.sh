@@ -11,7 +11,7 @@ USAGE='usage: servers.sh ACTION [SERVER...]    on all servers, or on those named
        servers.sh backup-data FILE      saves a snapshot of all data
        servers.sh restore-data FILE     replaces all data with a snapshot
 Without a SERVER, install also updates the proxies.'
-# Exit codes of server.sh.
+# Exit codes of server.sh. proxy.sh uses NOT_JOINED too.
 OUTDATED=3
 OTHER_DEPLOYMENT=4
 NOT_JOINED=5
@@ -180,6 +180,14 @@ If it is gone for good, accept that loss, and name all remaining servers:
   ./servers.sh install --without-master $(without "$SERVERS" "$last_host" | paste -s -d ' ' -)"
 }
 
+# Succeeds if the server's node or Sentinel ran at the start of this script, and is not known to run now.
+has_broken() { # SERVER
+  contains "$(servers_with node; servers_with sentinel)" "$1" || return 1
+  facts=$(upload_server "$1" status) || return 0
+  if contains "$(servers_with node)" "$1" && contains "$facts" node-stopped; then return; fi
+  contains "$(servers_with sentinel)" "$1" && ! contains "$facts" sentinel
+}
+
 on_each() { # ACTION HOST...
   step=$1
   shift
@@ -188,11 +196,12 @@ on_each() { # ACTION HOST...
     echo "$host: $step"
     status=0
     perform "$step" "$host" || status=$?
+    if [ "$step" = install ] && [ $status != 0 ] && has_broken "$host"; then status=$NOT_JOINED; fi
     case $step:$status in
     *:0) ;;
     "install:$UNCONFIRMED") unconfirmed="$unconfirmed $host" ;;
     # A second server must not be changed while one is out of service.
-    restart:* | restore:* | "install:$NOT_JOINED") fail "$failures
+    restart:* | restore:* | "install:$NOT_JOINED" | "proxy:$NOT_JOINED") fail "$failures
 $step failed on $host. The servers after it were not changed." ;;
     # Other actions continue, so that the remaining servers start.
     *) add_failure "$step" "$host" ;;
@@ -249,6 +258,11 @@ $blocked"
 # A server whose master starts later can only be checked at the end.
 # shellcheck disable=SC2046,SC2086 # lists of names
 install_servers() { # SERVERS
+  for host in $(servers_with wrong-key); do
+    ! contains "$1" "$host" ||
+      fail "Nothing was changed. A redis.key of $host does not match its redis.crt. Run redis-native setup --renew."
+  done
+
   unconfirmed=
   on_each install $(start_order "$1")
   set -- $unconfirmed
