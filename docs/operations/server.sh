@@ -157,6 +157,34 @@ wait_for_data() {
   done
 }
 
+# --- the node's files --------------------------------------------------------------------------------------
+
+# Prints the value that the node gets at its next start.
+configured() { # NAME [DEFAULT]
+  value=
+  if uses_compose; then value=$(start_of_node | sed -n "s/.*--$1[-\"',; ]*\([^]\"',; ]*\).*/\1/p"); fi
+  [ -n "$value" ] || value=$(setting redis/redis.conf "$1" | sed "s/^[ ']*//; s/[ ']*\$//")
+  echo "${value:-${2:-}}"
+}
+
+# Prints the value that the node has now, or the configured one if it does not reply.
+current() { # NAME [DEFAULT]
+  reply=$(query_node CONFIG GET "$1")
+  case $reply in "$1"*) echo "$reply" | sed -n 2p ;; *) configured "$@" ;; esac
+}
+
+# Sets data, which is the node's folder, and snapshot, which is a name in it.
+locate_snapshot() { # configured|current
+  data=$($1 dir) snapshot=$($1 dbfilename dump.rdb)
+  if uses_compose && [ "$1" = configured ]; then
+    # An edited compose.yaml may pass --dir in a script or a variable.
+    case $data in /var/lib/redis | [!/]*) data=/data ;; esac
+  fi
+}
+
+# Runs a script in the folder that locate_snapshot has found, with the snapshot's name as $1.
+in_data() { tool sh -ec "cd /; cd \"\$0\"; $1" "$data" "$snapshot"; } # SCRIPT
+
 # --- install -----------------------------------------------------------------------------------------------
 
 # Shows the output of a command only if it fails.
@@ -509,9 +537,14 @@ known_master() {
 
 # Prints OFFSET REPLICATION_ID TIME of the node's snapshot, or nothing. Only its header is checked, because the file may be large.
 describe_snapshot() {
-  tool sh -c "f=\$(mktemp) && head -c 4096 $DATA/dump.rdb >\$f && ${PACKAGE%-server}-check-rdb \$f; rm \$f" </dev/null 2>/dev/null |
+  in_data "f=\$(mktemp); head -c 4096 \"\$1\" >\$f && ${PACKAGE%-server}-check-rdb \$f || true; rm \$f" </dev/null 2>/dev/null |
     tr -d "'" | awk '/ AUX FIELD / { field[$(NF - 2)] = $NF }
       END { if ("repl-offset" in field) print field["repl-offset"], field["repl-id"], field["ctime"] }'
+}
+
+print_known_master() {
+  epoch=$(sentinel_setting 'config-epoch mymaster')
+  echo "master ${epoch:-0} $(known_master)"
 }
 
 # Prints facts for servers.sh, one on each line.
@@ -519,10 +552,10 @@ print_status() {
   if has_wrong_key; then echo wrong-key; fi
   is_installed || { echo not-installed && return; }
   cd $FOLDER
-  epoch=$(sentinel_setting 'config-epoch mymaster')
-  echo "master ${epoch:-0} $(known_master)"
+  print_known_master
   if control is-running sentinel; then echo "sentinel $(sentinel_address)"; fi
   if ! control is-running redis; then
+    locate_snapshot configured
     echo "node-stopped $(describe_snapshot)"
     grep -qiE '^ *(replica|slave)of ' redis/redis.conf || echo stopped-as-master
     [ "$(setting redis/redis.conf appendonly)" != yes ] || echo append-only
@@ -669,6 +702,13 @@ restart() {
   wait_for_both
 }
 
+# The node's folder may have other files too.
+delete_data() {
+  locate_snapshot configured
+  log=$(configured appendfilename appendonly.aof)
+  rm -f "/$data/$snapshot" "/$data/$log" "/$data/$(configured appenddirname appendonlydir)/$log".*
+}
+
 restore_configuration() {
   for file in redis/redis.conf sentinel/sentinel.conf; do
     [ -s $file.backup ] || refuse "There is no backup of the configuration."
@@ -679,7 +719,7 @@ restore_configuration() {
   control stop sentinel
   { grep -v '^replicaof ' redis/redis.conf.backup && echo "$master"; } >redis/redis.conf
   cat sentinel/sentinel.conf.backup >sentinel/sentinel.conf
-  if uses_compose; then docker compose down --volumes; else rm -rf "${DATA:?}"/*; fi
+  if uses_compose; then docker compose down --volumes; else delete_data; fi
   start_both
   wait_for_both
 }
@@ -693,20 +733,40 @@ send_data() {
   [ "$reply" = 'Background saving started' ] || fail "BGSAVE failed: $reply"
   while is_saving; do sleep 0.5; done
   query_node INFO persistence | grep -qx rdb_last_bgsave_status:ok || fail "The node could not write a snapshot. Its log shows why."
-  tool cat "$DATA/dump.rdb"
+  locate_snapshot current
+  tool cat "$data/$snapshot"
 }
 
 receive_data() {
-  tool sh -c "umask 077; cat >$DATA/restore.rdb && chown $OWNER $DATA/restore.rdb"
-  tool "${PACKAGE%-server}-check-rdb" "$DATA/restore.rdb" </dev/null >/dev/null ||
+  locate_snapshot configured
+  next_file=$(in_data 'pwd -P' </dev/null || true)/$snapshot
+  locate_snapshot current
+  [ "$data/$snapshot" = "$next_file" ] ||
+    refuse "The node saves to $data/$snapshot, but its configuration has another dir or dbfilename. Correct that first."
+
+  in_data "umask 077; rm -f restore.rdb; set -C; cat >restore.rdb; chown -h $OWNER restore.rdb"
+  in_data "${PACKAGE%-server}-check-rdb restore.rdb" </dev/null >/dev/null ||
     refuse "The file is not a complete snapshot that this version can read."
+}
+
+# A hard link needs no free space.
+replace_snapshot() {
+  # shellcheck disable=SC2016 # expanded by in_data
+  in_data 'if [ -f "$1" ]; then
+      number=1
+      while [ -e before-restore-$number.rdb ]; do number=$((number + 1)); done
+      [ ! -e before-restore.rdb ] || mv before-restore.rdb before-restore-$number.rdb
+      ln "$1" before-restore.rdb || cp -p "$1" before-restore.rdb
+    fi
+    mv restore.rdb "$1"' </dev/null
 }
 
 load_data() {
   is_master || refuse "This node is no longer the master."
   append_only=$(setting redis/redis.conf appendonly)
   control stop redis
-  tool sh -c "cd $DATA && { [ ! -f dump.rdb ] || cp -p dump.rdb before-restore.rdb; } && mv restore.rdb dump.rdb" </dev/null
+  locate_snapshot configured
+  replace_snapshot
   # With an append-only file, Redis would ignore the snapshot.
   sed -i 's/^appendonly yes/appendonly no/' redis/redis.conf
   control start redis
@@ -726,9 +786,9 @@ load_settings() {
   PACKAGE=$(basename "$PROGRAM")
   CLI=${PACKAGE%-server}-cli
   if uses_compose; then
-    OWNER=999 DATA=/data CA_FILE=/etc/redis/tls/ca.crt
+    OWNER=999 CA_FILE=/etc/redis/tls/ca.crt
   else
-    OWNER=$ACCOUNT DATA=/var/lib/redis-node CA_FILE=$PWD/redis/tls/ca.crt
+    OWNER=$ACCOUNT CA_FILE=$PWD/redis/tls/ca.crt
   fi
 }
 
@@ -772,7 +832,10 @@ restore) restore_configuration ;;
 stop-sentinel) control disable sentinel ;;
 start-sentinel) start_sentinel ;;
 hand-over) hand_over ;;
-is-master) is_master ;;
+is-master)
+  print_known_master
+  is_master
+  ;;
 send-data) send_data ;;
 receive-data) receive_data ;;
 load-data) load_data ;;

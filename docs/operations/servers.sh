@@ -29,7 +29,7 @@ fail() {
 proxy_hosts() { cat proxies 2>/dev/null || true; }
 
 # shellcheck disable=SC2029 # the action is expanded here
-run() { ssh "$1" sudo sh /etc/jambonz-redis/server.sh "$2"; } # SERVER ACTION
+run() { ssh -o ConnectTimeout=10 "$1" sudo sh /etc/jambonz-redis/server.sh "$2"; } # SERVER ACTION
 
 # Unpacks stdin into a temporary folder on a host, and runs a script there. tar sets the mode of the folder that it
 # unpacks into, so that folder is inside a private one.
@@ -273,15 +273,20 @@ install_servers() { # SERVERS
   [ -z "$installed" ] || check_replies
 }
 
-# Sets master.
+# Sets master. A master that was replaced may not know it, so the Sentinels' files decide. The installed scripts of
+# earlier builds report only the role.
 has_master() {
-  for master in $SERVERS; do
-    if run "$master" is-master </dev/null; then return; fi
+  for server in $SERVERS; do
+    { run "$server" is-master </dev/null && echo is-master; } | sed "s/^/$server /"
+  done >"$temporary/status"
+  elected=$(last_master | cut -d ' ' -f 2)
+  for master in $(servers_with is-master); do
+    if [ "$master" = "${elected:-$master}" ]; then return; fi
   done
   return 1
 }
 
-find_master() { has_master || fail "Nothing was changed. None of these servers is the master: $SERVERS"; }
+find_master() { has_master || fail "Nothing was changed. None of these servers is the master that the Sentinels name: $SERVERS"; }
 
 names_all() { for server in $SERVERS; do contains "$1" "$server" || return; done; } # SERVERS
 
@@ -310,6 +315,9 @@ restore_data() { # FILE
   # Otherwise the Sentinels would promote a replica while the master restarts.
   trap 'echo "Interrupted. Run ./servers.sh install to start what is stopped." >&2; exit 1' INT TERM HUP
   on_each stop-sentinel $SERVERS
+  receiver=$master
+  if ! has_master || [ "$master" != "$receiver" ]; then failures="$failures
+Nothing was restored, because $receiver is no longer the master."; fi
   [ -n "$failures" ] || on_each load-data "$master"
   on_each start-sentinel $SERVERS
 }
