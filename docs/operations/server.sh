@@ -6,7 +6,7 @@
 #                    deployment. On an installed server it updates scripts, units and certificates. It keeps the settings
 #                    in redis.conf, sentinel.conf and compose.yaml, except those that keep the server from joining, and
 #                    adds missing delays
-#   stop             stops both and keeps them from starting at boot; deletes nothing
+#   stop             stops both and keeps them from starting at boot; deletes nothing. Fails if a master could not save
 #   restart          restarts both with the installed version, or with the image in compose.yaml
 #   backup           saves both configuration files, because an older version cannot read those of a newer one
 #   restore          restarts a replica with the saved files and without data, and waits until it has the master's
@@ -145,8 +145,9 @@ run_script() { # FILE [VARIABLE=VALUE...]
 hand_over() { run_script prestop.sh; }
 
 # With systemd, redis-node.service hands over whenever it stops.
-hand_over_container() {
+hand_over_and() { # stop|disable
   if uses_compose; then hand_over || true; fi
+  control "$1" redis
 }
 
 wait_for_data() {
@@ -184,6 +185,27 @@ locate_snapshot() { # configured|current
 
 # Runs a script in the folder that locate_snapshot has found, with the snapshot's name as $1.
 in_data() { tool sh -ec "cd /; cd \"\$0\"; $1" "$data" "$snapshot"; } # SCRIPT
+
+starts_as_master() { ! grep -qiE '^ *(replica|slave)of ' redis/redis.conf; }
+
+saves_at_stop() {
+  control is-running redis && [ -n "$(current save)" ] && [ "$(current appendonly)" != yes ] &&
+    ! query_node PING | grep -q ^LOADING
+}
+
+snapshot_version() { tool stat -c '%i %y' "/$data/$snapshot" </dev/null 2>/dev/null || true; }
+
+# systemd and Docker kill a node that cannot save, and report success. Sets is_saved.
+stop_node() { # COMMAND...
+  is_saved=true
+  saves_at_stop || { "$@"; return; }
+  locate_snapshot current
+  previous=$(snapshot_version)
+  "$@" || return
+  [ "$(snapshot_version)" = "$previous" ] || return 0
+  is_saved=false
+  echo "WARNING: The data node has stopped without saving $data/$snapshot. Check its log, and the free space on its disk." >&2
+}
 
 # --- install -----------------------------------------------------------------------------------------------
 
@@ -557,7 +579,8 @@ print_status() {
   if ! control is-running redis; then
     locate_snapshot configured
     echo "node-stopped $(describe_snapshot)"
-    grep -qiE '^ *(replica|slave)of ' redis/redis.conf || echo stopped-as-master
+    if [ -n "$(configured save)" ] && in_data "[ ! -s \"\$1\" ]" </dev/null 2>/dev/null; then echo no-snapshot; fi
+    if starts_as_master; then echo stopped-as-master; fi
     [ "$(setting redis/redis.conf appendonly)" != yes ] || echo append-only
   # The Sentinels discover a node only after it has loaded its data, and do not list one that is not announced.
   elif [ "$(setting redis/redis.conf replica-announced)" != no ] && ! query_node PING | grep -q ^LOADING; then
@@ -682,7 +705,22 @@ check_replies() { # SECONDS HOST:PORT...
   verify "WAIT_SECONDS=$seconds" "EXPECTED=$*"
 }
 
-# --- restart and restore -----------------------------------------------------------------------------------
+# --- stop, restart and restore -----------------------------------------------------------------------------
+
+require_saved_master() {
+  if $is_saved || ! starts_as_master; then return; fi
+  # Repeating the action would not help.
+  trap - EXIT
+  fail "This master lacks its last writes, and would erase them on its replicas. Do not start it by hand; follow recovery.md."
+}
+
+stop_both() {
+  status=0
+  stop_node hand_over_and disable || status=$?
+  control disable sentinel || status=$?
+  require_saved_master
+  return $status
+}
 
 # Docker Compose also reports success for a container that ends at once.
 wait_for_both() {
@@ -696,7 +734,8 @@ wait_for_both() {
 
 restart() {
   if uses_compose; then docker compose pull --quiet; fi
-  hand_over_container
+  stop_node hand_over_and stop
+  require_saved_master
   control restart redis
   control restart sentinel
   wait_for_both
@@ -764,7 +803,8 @@ replace_snapshot() {
 load_data() {
   is_master || refuse "This node is no longer the master."
   append_only=$(setting redis/redis.conf appendonly)
-  control stop redis
+  stop_node control stop redis
+  $is_saved || echo "WARNING: before-restore.rdb will lack the last writes." >&2
   locate_snapshot configured
   replace_snapshot
   # With an append-only file, Redis would ignore the snapshot.
@@ -821,11 +861,7 @@ master-replies) master_replies "$2" "$3" ;;
 is-ahead) is_ahead "$2" "$3" "$4" ;;
 take-over) take_over "$2" "$3" "${4:-}" ;;
 install) install_server ;;
-stop)
-  hand_over_container
-  control disable redis
-  control disable sentinel
-  ;;
+stop) stop_both ;;
 restart) restart ;;
 backup) for file in redis/redis.conf sentinel/sentinel.conf; do cp -p $file $file.backup; done ;;
 restore) restore_configuration ;;

@@ -129,8 +129,36 @@ replace_master() { # HOST PORT
   return 1
 }
 
+# Prints the stopped servers whose snapshots continue the history of the master's snapshot. A missing offset is unknown,
+# but a master without a snapshot starts empty.
+#
+# A master gets a new replication id when it starts or is promoted, and may not have saved since. So another id counts
+# too if a replica has saved it later, unless a second replica shows that the master's id was still in use.
+saved_ahead_of() { # MASTER
+  awk -v master="$1" '
+    function saved_later(host) { return host != master && !(host in was_master) && time[host] >= time[master] + 0 }
+    $2 == "node-stopped" && NF > 2 { offset[$1] = $3; id[$1] = $4; time[$1] = $5 }
+    $2 == "no-snapshot" && $1 == master { offset[$1] = 1 }
+    $2 == "stopped-as-master" { was_master[$1] = 1 }
+    END {
+      if (!(master in offset)) exit
+      for (host in offset) if (id[host] == id[master] && saved_later(host)) is_id_current = 1
+      for (host in offset) {
+        is_same_history = id[host] == id[master] || (saved_later(host) && !is_id_current)
+        if (is_same_history && offset[host] > offset[master]) print host
+      }
+    }' "$temporary/status" | sort
+}
+
+refuse_master() { # MASTER HOLDER ADVICE
+  fail "$failures
+$1 was not started, because the replica on $2 has newer data, which this master would erase.
+$3 To accept the loss instead:
+  ssh $1 sudo sh /etc/jambonz-redis/server.sh restart"
+}
+
 # A master that has crashed loads its last snapshot, and the replicas would copy that. So a running replica with newer data
-# replaces it before it starts.
+# replaces it before it starts, and a stopped one keeps it from starting.
 protect_replicas() { # HOST PORT
   # The status does not show that this script has started the master since.
   ! $are_replicas_protected || return 0
@@ -143,10 +171,10 @@ protect_replicas() { # HOST PORT
   for holder in $(servers_with node); do
     upload_server "$holder" "is-ahead $1 $2 ${saved_offset:-0}" || continue
     ! replace_master "$1" "$2" || return 0
-    fail "$failures
-$1 was not started, because the replica on $holder has newer data, which this master would erase. That replica could not
-be promoted. Leave the master stopped until it is; redis-native doctor shows how. To accept the loss instead:
-  ssh $1 sudo sh /etc/jambonz-redis/server.sh restart"
+    refuse_master "$1" "$holder" 'That replica could not be promoted. Leave the master stopped until it is; redis-native doctor shows how.'
+  done
+  for holder in $(saved_ahead_of "$1"); do
+    refuse_master "$1" "$holder" 'That replica is stopped. To keep its data, follow the steps in recovery.md.'
   done
 }
 
@@ -174,7 +202,7 @@ END
 
   fail "$failures
 $1 was not started, because the last known master $last_host:$last_port is stopped or unreachable. A replica that
-lacks its last writes could be promoted. Do not start the master by hand. This command starts it first, unless a running
+lacks its last writes could be promoted. Do not start the master by hand. This command starts it first, unless a
 replica has newer data: ./servers.sh install
 If it is gone for good, accept that loss, and name all remaining servers:
   ./servers.sh install --without-master $(without "$SERVERS" "$last_host" | paste -s -d ' ' -)"
