@@ -24,6 +24,24 @@ const ORIGINAL = require.resolve('@jambonz/realtimedb-helpers');
 const SERVERS = ['10.0.0.11', '10.0.0.12', '10.0.0.13'];
 const AS_OPERATOR = 'set -a; . ./app.env; . ./operator.env;';
 
+/** The option of `setup` for each supervisor, and where its stand-in keeps the data and the process ids. */
+const SUPERVISORS = [
+  {
+    name: 'systemd',
+    option: '',
+    data: '/var/lib/redis-node',
+    nodePid: '/run/redis-node.pid',
+    sentinelPid: '/run/redis-watch.pid'
+  },
+  {
+    name: 'Docker Compose',
+    option: '--compose',
+    data: '/run/redis-data',
+    nodePid: '/run/redis.pid',
+    sentinelPid: '/run/sentinel.pid'
+  }
+];
+
 const lacksNamespaces =
   spawnSync('unshare', ['--net', '--mount', 'ip', 'link', 'add', 'type', 'veth']).status !== 0 &&
   'it needs root, Linux namespaces and iproute2';
@@ -76,6 +94,14 @@ class Site {
     await site.sh(`mkdir -p node_modules/.bin node_modules/${OURS}; cp ${__dirname}/app.js .
       tar -xzf package.tgz --strip-components 1 -C node_modules/${OURS}
       ln -s ../${OURS}/cli/redis-native.js node_modules/.bin/redis-native; chmod +x node_modules/.bin/*`);
+    return site;
+  }
+
+  /** Starts a site with a running deployment, and the shell function `cli`. */
+  static async installed(t, setupOption = '') {
+    const site = await Site.start(t, 'redis-7.0');
+    await site.sh(blocksOf('operations.md', 'Set it up')[0].replace('--out', `${setupOption} --out`));
+    await site.sh(blocksOf('operations.md', 'Log in with')[0]);
     return site;
   }
 
@@ -227,6 +253,7 @@ module.exports = {
   ORIGINAL,
   OURS,
   SERVERS,
+  SUPERVISORS,
   Site,
   blocksOf,
   lacksProxy,

@@ -20,7 +20,11 @@ stop() {
   pid=$(cat "/run/$1.pid")
   rm "/run/$1.pid"
   kill "$pid"
-  while kill -0 "$pid" 2>/dev/null; do sleep 0.05; done
+  while kill -0 "$pid" 2>/dev/null; do
+    # systemd and Docker do this after their timeout.
+    if grep -qi 'errors trying to shut down' "/run/$1.log"; then kill -9 "$pid" 2>/dev/null || true; fi
+    sleep 0.05
+  done
 }
 
 unit() { sed -n "s/^$1=//p" "/etc/systemd/system/$name.service"; }
@@ -64,6 +68,7 @@ case "$(basename "$0") $*" in
 ssh*)
   [ "$1" != -n ] || shift
   [ "$1" != -o ] || shift 2
+  umask 022
   exec nsenter --target "$(cat "$SITE/$1.pid")" --net --mount sh -c "${*:2}"
   ;;
 sudo*) exec "$@" ;;
@@ -86,7 +91,8 @@ dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)
   # Compose also recreates a container whose definition has changed.
   if [ "$4" = --force-recreate ] || ! block | cmp -s - "/run/$name.definition"; then stop "$name"; fi
   block >"/run/$name.definition"
-  start "$name" unshare --mount docker container "$name"
+  # Compose does not notice a container that ends at once.
+  (start "$name" unshare --mount docker container "$name") || true
   ;;
 'docker compose run --rm -T --env REDISCLI_AUTH --entrypoint env redis '*) exec unshare --mount docker container redis "${@:10}" ;;
 'docker compose ps --quiet --status running'*) ! is_running "$name" || echo "$name" ;;

@@ -1,0 +1,121 @@
+// test: alone-if-long download:servers
+'use strict';
+
+// servers.sh reports a step that has failed, and does not carry the damage to further hosts.
+
+const assert = require('node:assert/strict');
+const { describe, it } = require('node:test');
+const { template } = require('../../cli/setup/template');
+const { AS_OPERATOR, ONE_PER_CORE, SERVERS, SUPERVISORS, Site, noProxy, noSite } = require('./site');
+
+const [FIRST, SECOND, LAST] = SERVERS;
+const INSTALLED = '/etc/jambonz-redis';
+const ENDED = /The servers after it were not changed\.$/;
+const write = (host) => `printf 'set last write\\nwait 2 0\\n' | cli -h ${host}`;
+
+it('systemd sets no limit on the time for which a node loads', () => {
+  assert.match(template('redis-node.service'), /^\[Service]$[^[]*^TimeoutStartSec=infinity$/m);
+});
+
+for (const { name, option, data, nodePid, sentinelPid } of SUPERVISORS) {
+  /** A folder takes the name of the node's temporary file. */
+  const preventSaving = (host) => `ssh ${host} 'mkdir ${data}/temp-$(cat ${nodePid}).rdb'`;
+  const processIds = (site, hosts) =>
+    site.sh(hosts.map((host) => `ssh ${host} cat ${nodePid} ${sentinelPid}`).join('\n'));
+
+  describe(`servers.sh with ${name}`, { concurrency: ONE_PER_CORE }, () => {
+    for (const [since, master, history] of [
+      ['its last snapshot', FIRST, `cli -h ${FIRST} save`],
+      ['its installation', FIRST, 'true'],
+      ['its promotion', LAST, `cli -h ${LAST} save; ${AS_OPERATOR} redis-native failover --yes --to ${LAST}`]
+    ]) {
+      it(`keeps the writes that the master could not save since ${since}`, { skip: noSite }, async (t) => {
+        const site = await Site.installed(t, option);
+        await site.until(`${history}; cli -h ${master} role | sed -n 1p`, /master$/);
+        await site.sh(`${write(master)}; ${preventSaving(master)}`);
+
+        assert.match(await site.sh('./servers.sh stop', 1), /without saving .*recovery\.md/);
+        const output = await site.sh('./servers.sh install', 1);
+        assert.match(output, /has newer data.*recovery\.md/);
+        for (const host of SERVERS) assert.equal(await site.sh(`ssh ${host} ss -Hltn`), '');
+        await site.sh(`ssh ${SECOND} grep -q write ${data}/dump.rdb`);
+
+        const [acceptLoss] = /ssh \S+ sudo sh \S+ restart/.exec(output);
+        await site.sh(`${acceptLoss}; ./servers.sh install`);
+      });
+    }
+
+    it('restarts a replica that cannot save, but not such a master', { skip: noSite }, async (t) => {
+      const site = await Site.installed(t, option);
+      assert.match(await site.sh(`${preventSaving(LAST)}; ./servers.sh restart ${LAST}`), /without saving/);
+
+      await site.sh(`${write(FIRST)}; ${preventSaving(FIRST)}; ./servers.sh stop-sentinel`);
+      assert.match(await site.sh(`./servers.sh restart ${FIRST}`, 1), /recovery\.md/);
+      assert.equal(await site.sh(`ssh ${FIRST} ss -Hltn; cli -h ${LAST} get last`), 'write');
+    });
+
+    it('changes no server if a key does not match its certificate', { skip: noSite }, async (t) => {
+      const site = await Site.installed(t, option);
+      const before = await processIds(site, SERVERS);
+      for (const fault of [
+        `cp ca.key ${LAST}/redis/tls/redis.key`,
+        `: > ${LAST}/sentinel/tls/redis.key`,
+        `rm ${LAST}/redis/tls/redis.key`
+      ]) {
+        await site.sh(`redis-native setup --renew; ${fault}`);
+        for (const action of ['install', 'check'])
+          assert.match(await site.sh(`./servers.sh ${action}`, 1), /Nothing was changed.* does not match/);
+      }
+
+      await site.sh('rm -f */*/tls/redis.*; ./servers.sh install');
+      assert.equal(await processIds(site, SERVERS), before);
+    });
+
+    it('ends at the first server whose Sentinel no longer starts', { skip: noSite }, async (t) => {
+      const site = await Site.installed(t, option);
+      const before = await processIds(site, [FIRST]);
+      await site.sh(`redis-native setup --renew; sed -i 's/^TIMEOUT_SECONDS=.*/TIMEOUT_SECONDS=5/' */verify.sh
+        for host in ${SECOND} ${LAST}; do ssh $host 'cd ${INSTALLED}; echo include /missing >> sentinel/sentinel.conf
+          sed -i "s/^SENTINEL_START_SECONDS=.*/SENTINEL_START_SECONDS=2/" server.sh'; done`);
+
+      assert.match(await site.sh(`./servers.sh install ${SECOND} ${FIRST}`, 1), ENDED);
+      assert.match(await site.sh(`./servers.sh restart ${LAST} ${FIRST}`, 1), ENDED);
+      assert.equal(await processIds(site, [FIRST]), before);
+    });
+
+    it('empties only one replica if the backup has an old password', { skip: noSite }, async (t) => {
+      const site = await Site.installed(t, option);
+      await site.sh(`${write(FIRST)}; ./servers.sh backup; ./servers.sh restore ${LAST}`);
+      assert.equal(await site.sh(`cli -h ${LAST} get last`), 'write');
+
+      await site.sh(`cli -h ${FIRST} acl setuser replication resetpass '>newer'
+        ssh ${SECOND} "sed -i 's/^SYNC_TIMEOUT_SECONDS=.*/SYNC_TIMEOUT_SECONDS=3/' ${INSTALLED}/server.sh"`);
+      assert.match(await site.sh(`./servers.sh restore ${SECOND} ${LAST}`, 1), ENDED);
+      assert.equal(await site.sh(`cli -h ${SECOND} exists last; cli -h ${LAST} exists last`), '0 1');
+    });
+
+    it('keeps the files private if the folder has lost its modes', { skip: noSite }, async (t) => {
+      const site = await Site.installed(t, option);
+      const findOpenUploads = 'find /tmp -maxdepth 1 -name "tmp.*" -perm /077 >> /run/open-uploads';
+      await site.sh(`./servers.sh stop ${LAST}; ssh ${LAST} rm -r ${INSTALLED}
+        ssh ${SECOND} chmod -R go+rX ${INSTALLED}
+        echo '${findOpenUploads}' | tee -a */server.env
+        chmod -R go+rX .; ./servers.sh install`);
+
+      // Redis sets the mode of the files that it rewrites, so only their folders protect them.
+      const findOpen = `find ${INSTALLED}/* -perm /077 ! -name '*.conf'; cat /run/open-uploads`;
+      for (const host of SERVERS) assert.equal(await site.sh(`ssh ${host} "${findOpen}"`), '');
+    });
+  });
+}
+
+it('servers.sh ends at the first proxy that it breaks', { skip: noProxy }, async (t) => {
+  const site = await Site.installed(t);
+  const install = './servers.sh proxy 10.0.0.14 10.0.0.5';
+  await site.sh(`${install}; cp ${FIRST}/redis/tls/redis.crt proxy/ca.crt`);
+  assert.match(await site.sh(install, 1), ENDED);
+  assert.equal(await site.sh('redis-cli -p 6390 ping'), 'PONG');
+
+  // A proxy that was broken before does not hold up the others.
+  assert.match(await site.sh(install, 1), /10\.0\.0\.5: proxy/);
+});
