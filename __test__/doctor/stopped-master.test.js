@@ -215,6 +215,28 @@ describe('the advice for a stopped master', () => {
     });
   }
 
+  it('calls only those replicas promotable that a Sentinel would select', () => {
+    for (const [linkDownFor, flaggedFor, isSelected] of [
+      [30_000, 0, true],
+      [31_000, 0, false],
+      [90_000, 60_000, true],
+      [91_000, 60_000, false]
+    ]) {
+      const facts = killed(Array(2).fill({ ...running, linkDownFor }));
+      eachMasterView((view) => Object.assign(view, { flaggedFor, silence: linkDownFor }))(facts);
+      const report = inOneLine(reportOn(facts, { verbose: true }));
+      for (const promise of [/2 replicas can be promoted/, /Wait until the Sentinels/, /about to start/])
+        assert.equal(promise.test(report), isSelected, report);
+      assert.equal(/no replica can be promoted: .* for too long/.test(report), !isSelected, report);
+    }
+  });
+
+  it('does not replace the data of the old Redis with that of replicas which the Sentinels find outdated', () => {
+    const facts = killed(Array(2).fill({ ...restarted, linkDownFor: 60_000 }));
+    eachReplica({ migratesFrom: facts.nodes[0].address })(facts);
+    assert.match(adviceIn(facts)[0], PROCEDURE);
+  });
+
   it('comes first, and no other fault adds advice that starts or promotes a server', () => {
     for (const [change] of Object.values({ ...NODE_CASES, ...SENTINEL_CASES })) {
       const facts = healthyFacts();

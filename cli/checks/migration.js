@@ -2,7 +2,7 @@
 
 const { PAGE } = require('../facts/migration-progress');
 const { about, appFailure, consequenceIf, failoverFailure, warning } = require('./finding');
-const { hasCandidate, isLost } = require('../facts/server-state');
+const { exclusionOf, hasCandidate, isLost } = require('../facts/server-state');
 const { oldRedisAdvice } = require('./missing-master');
 
 /** @typedef {import('../facts/types').Facts} Facts */
@@ -123,7 +123,11 @@ function stoppedOldMaster({ sentinels, nodes }) {
   const master = nodes.find(({ expected, reach }) => expected === 'master' && !reach.ok);
   const copy = master && nodes.find(({ migratesFrom }) => migratesFrom === master.address);
   const isDown = sentinels.some((sentinel) => sentinel.master && isLost(sentinel.master));
-  return copy && isDown && !hasCandidate(sentinels)
+  // Failovers are on for such a replica, and its data must not replace that of the old Redis.
+  const hasOutdatedReplica = sentinels.some((sentinel) =>
+    sentinel.replicas?.some((replica) => exclusionOf(replica, sentinel) === 'link-too-old')
+  );
+  return copy && isDown && !hasCandidate(sentinels) && !hasOutdatedReplica
     ? { address: master.address, copy: copy.address }
     : undefined;
 }

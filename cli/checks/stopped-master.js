@@ -4,19 +4,11 @@
 
 const { isIP } = require('node:net');
 const { fromText } = require('../shared/address');
-const {
-  UNREACHABLE_CODE,
-  isAvailable,
-  isLost,
-  isReachedBySentinels,
-  lacksInfo
-} = require('../facts/server-state');
+const { UNREACHABLE_CODE, exclusionOf, isLost, isReachedBySentinels } = require('../facts/server-state');
 
 /** @import { DataPosition, Facts, NodeFacts, ReplicaFacts, SentinelFacts } from '../facts/types' */
 /** @typedef {Partial<NodeFacts> & {priority: number, view: ReplicaFacts}} Choice */
 
-/** A Sentinel selects a replica whose link broke at most this multiple of down-after-milliseconds before `s_down`. */
-const LINK_DOWN_FACTOR = 10;
 /** A replica counts whole seconds, with a clock that it reads ten times a second. */
 const LINK_TIME_ERROR_MS = 1200;
 
@@ -41,20 +33,18 @@ function stoppedMaster({ sentinels, nodes }) {
 }
 
 /**
- * Applies the rules of `sentinelSelectSlave`. A Sentinel reads the priorities again before it selects.
+ * A Sentinel reads the priorities again before it selects.
  * @param {SentinelFacts} sentinel
  * @param {NodeFacts[]} nodes
  * @returns {Choice | undefined} the replica that this Sentinel would promote
  */
-function choiceOf({ master, replicas = [] }, nodes) {
-  const maxLinkDown = master ? (master.flaggedFor ?? 0) + LINK_DOWN_FACTOR * master.downAfter : Infinity;
-  return replicas
-    .filter((view) => isAvailable(view) && !lacksInfo(view) && (view.linkDownFor ?? 0) <= maxLinkDown)
+function choiceOf(sentinel, nodes) {
+  return (sentinel.replicas ?? [])
     .map((view) => {
       const node = nodes.find(({ address }) => address === view.address);
       return { ...node, view, priority: node?.priority ?? view.priority };
     })
-    .filter(({ priority }) => priority > 0)
+    .filter(({ view, priority }) => !exclusionOf({ ...view, priority }, sentinel))
     .sort((a, b) => a.priority - b.priority || (b.offset ?? 0) - (a.offset ?? 0))[0];
 }
 

@@ -19,6 +19,8 @@ const MAX_PING_AGE_MS = 2000;
 const MAX_SILENCE_MS = 5000;
 /** Sentinels send INFO every ten seconds, and do not promote a replica that has missed three. */
 const MAX_INFO_AGE_MS = 30_000;
+/** Sentinels promote a replica whose link broke at most this multiple of down-after-milliseconds before `s_down`. */
+const LINK_DOWN_FACTOR = 10;
 
 /**
  * @param {Pick<MonitoredInstance, 'flags'>} instance
@@ -63,18 +65,32 @@ const isFailoverInProgress = (sentinels) =>
 const isSameProcess = (one, other) =>
   one.address === other.address || (one.runId !== undefined && one.runId === other.runId);
 
-/** @param {ReplicaFacts} replica */
-const lacksInfo = ({ infoAge = 0, isUnidentified }) => isUnidentified || infoAge > MAX_INFO_AGE_MS;
+/**
+ * The rule of `sentinelSelectSlave` in sentinel.c.
+ * @param {ReplicaFacts} replica as the Sentinel sees it
+ * @param {SentinelFacts} sentinel
+ * @returns {'unavailable' | 'no-info' | 'priority' | 'link-too-old' | undefined} why it would not select that replica
+ */
+function exclusionOf(replica, { master }) {
+  const { infoAge = 0, isUnidentified, priority, link, linkDownFor = 0 } = replica;
+  if (!isAvailable(replica)) return 'unavailable';
+  if (isUnidentified || infoAge > MAX_INFO_AGE_MS) return 'no-info';
+  if (!(priority > 0)) return 'priority';
+
+  // `link` can be newer than `linkDownFor`, which a Sentinel reads again before it selects.
+  const maxLinkDown = master ? (master.flaggedFor ?? 0) + LINK_DOWN_FACTOR * master.downAfter : Infinity;
+  return link !== 'ok' && linkDownFor > maxLinkDown ? 'link-too-old' : undefined;
+}
 
 /**
+ * A replica without a link misses writes, unless the master is down too.
+ * @param {ReplicaFacts} replica
  * @param {SentinelFacts} sentinel
- * @returns {(replica: ReplicaFacts) => boolean} tests whether this Sentinel could promote a replica
+ * @returns {boolean} whether that Sentinel can select the replica, and the replica is not falling behind
  */
-function candidateFor({ master }) {
-  // If the master is down, the link of each replica is down, and replicas can still be promoted.
-  const needsLink = !master || !isLost(master);
-  return (replica) =>
-    !isLost(replica) && !lacksInfo(replica) && replica.priority > 0 && (replica.link === 'ok' || !needsLink);
+function isCandidate(replica, sentinel) {
+  const isMasterLost = sentinel.master !== undefined && isLost(sentinel.master);
+  return !exclusionOf(replica, sentinel) && (replica.link === 'ok' || isMasterLost);
 }
 
 /**
@@ -83,7 +99,7 @@ function candidateFor({ master }) {
  */
 const hasCandidate = (sentinels) =>
   sentinels.every(({ replicas }) => !replicas) ||
-  sentinels.some((sentinel) => sentinel.replicas?.some(candidateFor(sentinel)));
+  sentinels.some((sentinel) => sentinel.replicas?.some((replica) => isCandidate(replica, sentinel)));
 
 /**
  * @param {SentinelFacts[]} sentinels
@@ -150,8 +166,10 @@ const areAllUnreachable = (sentinels) =>
 module.exports = {
   UNREACHABLE_CODE,
   areAllUnreachable,
+  exclusionOf,
   hasCandidate,
   isAvailable,
+  isCandidate,
   isCluster,
   isHung,
   isNearMaxClients,
@@ -161,7 +179,6 @@ module.exports = {
   isReachedBySentinels,
   isResponding,
   isSameProcess,
-  lacksInfo,
   onlineReplicas,
   signsOfFailover,
   viewsOf,

@@ -5,7 +5,7 @@
 
 const { about, advisory, consequenceIf, failoverFailure, ok, warning } = require('../finding');
 const { counted } = require('../../terminal/text');
-const { isAvailable, isHung, isLost, lacksInfo } = require('../../facts/server-state');
+const { exclusionOf, isCandidate, isHung, isLost } = require('../../facts/server-state');
 const { resetAdvice } = require('../connection-errors');
 const { DEMOTION_ADVICE } = require('../failover-outlook');
 const { failsWithMaster, isForeign, isUnfit } = require('./topology');
@@ -21,13 +21,11 @@ const { failsWithMaster, isForeign, isUnfit } = require('./topology');
  * @property {string} address
  * @property {string} reason
  * @property {string} remedy
- * @property {boolean} [isIgnored] a Sentinel selects the replica nevertheless, unless its link has been down for long
+ * @property {boolean} [isIgnored] a Sentinel selects the replica nevertheless
  * @property {boolean} [isLoading]
  */
 
 const DEFAULT_PRIORITY = 100;
-/** A Sentinel selects a replica until its link has been down for this multiple of down-after-milliseconds. */
-const LINK_DOWN_FACTOR = 10;
 
 /**
  * @param {string} address
@@ -80,7 +78,7 @@ function replicasSeenBy(sentinel, scene) {
  * @param {Scene} scene
  * @returns {Obstacle | undefined} what prevents its promotion, even if its host does not fail
  */
-function obstacleOf(replica, { master }, scene) {
+function obstacleOf(replica, sentinel, scene) {
   const { address } = replica;
   const node = scene.nodeAt(address);
   const because = (/** @type {string} */ reason, /** @type {string} */ remedy) => ({
@@ -88,13 +86,14 @@ function obstacleOf(replica, { master }, scene) {
     reason,
     remedy
   });
-  const isSelectable = isAvailable(replica) && !lacksInfo(replica) && replica.priority > 0;
+  const exclusion = exclusionOf(replica, sentinel);
+  const isIgnored = !exclusion;
 
   if (node?.loading || node?.syncing) {
     const loading = because('is loading its data', 'Wait until loading has finished.');
-    return { ...loading, isLoading: true, isIgnored: isSelectable };
+    return { ...loading, isLoading: true, isIgnored };
   }
-  if (!isAvailable(replica) && node?.reach.ok) {
+  if (exclusion === 'unavailable' && node?.reach.ok) {
     if (node.lastSave === 'err' || node.lastAppend === 'err')
       return because("cannot write to its disk, and rejects the Sentinels' PING", 'Repair its disk.');
     return because(
@@ -103,33 +102,33 @@ function obstacleOf(replica, { master }, scene) {
         'and the firewall between the servers.'
     );
   }
-  if (!isAvailable(replica) && isHung(node))
+  if (exclusion === 'unavailable' && isHung(node))
     return because(
       'is hung',
       `${address} accepts connections, but does not reply: check its load, log and disk, and restart it if this persists.`
     );
-  if (!isAvailable(replica))
+  if (exclusion === 'unavailable')
     return because('is down', `Start the replica. ${resetAdvice(scene.facts.sentinels)}`);
-  if (lacksInfo(replica)) {
+  if (exclusion === 'no-info') {
     const remedy = "Allow INFO for the Sentinels' user, and do not rename it.";
     return because("does not reply to the Sentinels' INFO", remedy);
   }
-  if (!isSelectable) {
+  if (exclusion === 'priority') {
     const remedy = 'To allow its promotion, run CONFIG SET replica-priority 100 on the replica.';
     return because('has replica-priority 0', remedy);
   }
 
-  // If the master is down, the link of each replica is down too.
-  if (master && isLost(master)) return undefined;
-  if (node?.role === 'master')
-    return { ...because('still reports role master', DEMOTION_ADVICE), isIgnored: true };
-  if (replica.link === 'ok') return undefined;
+  // If the master is down, a replica with the role master may just have been promoted.
+  const isMasterLost = sentinel.master && isLost(sentinel.master);
+  if (node?.role === 'master' && !isMasterLost)
+    return { ...because('still reports role master', DEMOTION_ADVICE), isIgnored };
+  if (isCandidate(replica, sentinel)) return undefined;
   const unlinked = because(
-    'is not connected to its master',
+    isMasterLost ? 'has been disconnected from its master for too long' : 'is not connected to its master',
     'The replica is running but not replicating. ' +
       'Check its log, the free space on its disk, masteruser, masterauth and the TLS settings.'
   );
-  return { ...unlinked, isIgnored: true };
+  return { ...unlinked, isIgnored };
 }
 
 /**
@@ -177,11 +176,10 @@ function viewOf(leader, scene) {
 
   const candidates = rated.flatMap(({ replica, obstacle }) => (obstacle ? [] : replica));
   const best = Math.min(...candidates.map(({ priority }) => priority));
-  const maxLinkDown = LINK_DOWN_FACTOR * (leader.master?.downAfter ?? Infinity);
   const isPreferred = (/** @type {ReplicaFacts} */ { address, priority }) =>
     priority < best || (priority === best && hasHigherForeignOffset(address, scene));
   const outdated = rated.flatMap(({ replica, obstacle }) =>
-    obstacle?.isIgnored && isPreferred(replica) && (replica.linkDownFor ?? 0) <= maxLinkDown ? obstacle : []
+    obstacle?.isIgnored && isPreferred(replica) ? obstacle : []
   );
   const obstacles = rated.flatMap(({ obstacle }) => obstacle ?? []);
   return { leader, candidates, obstacles, outdated, isUnknown: !seen };
