@@ -13,7 +13,7 @@ const { exitCode } = require('../checks');
 const { checkPlannedFailover } = require('./failover-findings');
 const { linesOf } = require('./report');
 const { withoutInternalFields } = require('./report/json');
-const { worstFirst } = require('./report/order');
+const { worstFirst } = require('../checks/order');
 
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('../checks/types').FailoverFacts} FailoverFacts */

@@ -7,7 +7,7 @@ const { COMMAND } = require('../../checks/commands');
 const { isDoubt } = require('../../checks/failover');
 const { migrationHint } = require('../../checks/migration');
 const { mergeSimilar } = require('./merge-similar');
-const { worstFirst } = require('./order');
+const { worstFirst } = require('../../checks/order');
 const { overview } = require('./overview');
 const { withoutRepeatedAdvice } = require('./repeated-advice');
 
@@ -27,7 +27,7 @@ const TITLES = {
   time: 'Client, round trips, clocks'
 };
 
-/** @typedef {import('./order').Severity} Severity */
+/** @typedef {import('../../checks/order').Severity} Severity */
 
 /** @type {Record<Severity, {label: string, colour: 'green' | 'yellow' | 'red'}>} */
 const LABELS = {

@@ -1,9 +1,9 @@
 'use strict';
 
-const { severityOf } = require('./order');
+const { severityOf } = require('../../checks/order');
 
 /** @typedef {import('../../checks/types').Finding} Finding */
-/** @typedef {{words: string[], severity: import('./order').Severity, at?: number, others: string[]}} Statement */
+/** @typedef {{words: string[], severity: import('../../checks/order').Severity, at?: number, others: string[]}} Statement */
 
 /**
  * @param {Statement} statement
@@ -19,7 +19,7 @@ function difference({ words: own, at }, words) {
 /**
  * Merges findings whose texts differ only in the name of a server or variable.
  * @param {Finding[]} findings
- * @returns {{text: string, severity: import('./order').Severity}[]}
+ * @returns {{text: string, severity: import('../../checks/order').Severity}[]}
  */
 function mergeSimilar(findings) {
   /** @type {Statement[]} */

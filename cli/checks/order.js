@@ -1,13 +1,13 @@
 'use strict';
 
-const { harmOf, kindOf } = require('../../checks/finding');
+const { harmOf, kindOf } = require('./finding');
 
-/** @typedef {import('../../checks/types').Finding} Finding */
-/** @typedef {import('../../checks/types').Level | 'advisory'} Severity */
+/** @typedef {import('./types').Finding} Finding */
+/** @typedef {import('./types').Level | 'advisory'} Severity */
 
 /** @type {Severity[]} */
 const SEVERITIES = ['failure', 'warning', 'advisory', 'ok'];
-/** @type {import('../../checks/finding-table').Harm[]} */
+/** @type {import('./finding-table').Harm[]} */
 const HARMS = ['data', 'access', 'outage', 'tuning'];
 
 /**
