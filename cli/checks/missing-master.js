@@ -17,6 +17,9 @@ const { safeLeaders, stoppedMaster } = require('./stopped-master');
 const REASON = 'it would load older data from its disk, and the replicas would copy that data';
 const LEAVE_STOPPED = `Do not start or restart the master until a replica is promoted: ${REASON}.`;
 const LOSS = 'The writes of the last seconds can be lost.';
+const UNCHECKED =
+  'Doctor has not checked whether a stopped node had newer data, because the ACL denies SENTINEL INFO-CACHE. ' +
+  "To check that first, run doctor with an operator's credentials.";
 const IF_ALONE =
   'The Sentinels list no replica, but may have forgotten running ones. ' +
   'You can skip that page only if this deployment has never had a second node.';
@@ -49,7 +52,8 @@ function decide(facts, fails) {
   const copies = nodes.filter(({ migratesFrom }) => migratesFrom === address);
   if (copies.length > 0 && !copies.some(({ priority }) => priority)) return oldRedisAdvice(copies[0].address);
 
-  const wait = `${LEAVE_STOPPED} Wait until the Sentinels have promoted a running replica. ${LOSS}`;
+  const risk = sentinels.some(({ isLastSeenDenied }) => isLastSeenDenied) ? `${LOSS} ${UNCHECKED}` : LOSS;
+  const wait = `${LEAVE_STOPPED} Wait until the Sentinels have promoted a running replica. ${risk}`;
 
   // The client connects last, so it may have found a master that was promoted after doctor asked the Sentinels.
   const isUnderWay = isFailoverInProgress(sentinels);
@@ -66,7 +70,7 @@ function decide(facts, fails) {
     'first promote the running replica: run ./servers.sh install in the folder that setup wrote, ' +
     `or run SENTINEL FAILOVER ${nameArgument(facts)} on Sentinel ${leaders[0].address} as an operator ` +
     `(${DOCS}/operations.md#log-in-with-redis-cli). If the reply is NOGOODSLAVE, repeat the command every few seconds, ` +
-    `and run doctor again if a minute passes. ${LOSS}`
+    `and run doctor again if a minute passes. ${risk}`
   );
 }
 
@@ -108,4 +112,4 @@ function withMissingMaster(facts, findings) {
   return [{ ...first, isFirst: true }, ...findings.filter((one) => one !== cause).map(advised)];
 }
 
-module.exports = { oldRedisAdvice, withMissingMaster };
+module.exports = { mayChangeServers, oldRedisAdvice, withMissingMaster };

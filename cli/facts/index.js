@@ -11,6 +11,7 @@ const { TIMEOUT_MS } = require('../connection/dial');
 const { collectGroup } = require('./sentinel-group');
 const { addressesOf, nodesInUse } = require('../connection/local-sockets');
 const { areAllUnreachable, isSameProcess } = require('./server-state');
+const { completeLastSeen } = require('./last-seen');
 const { collectNode } = require('./node');
 const { collectPromotion } = require('./promotion');
 const { collectReplicaLag } = require('./replica-lag');
@@ -158,6 +159,7 @@ async function collect(env, onProgress = () => {}, pid = undefined, operator = u
   if (configuration.mode === 'sentinel') {
     onProgress(`querying ${counted(options.sentinels.length, 'Sentinel')}`);
     Object.assign(facts, await collectGroup(options));
+    if (operator) await completeLastSeen(facts.sentinels, operator);
   }
 
   const { node } = configuration;

@@ -13,6 +13,7 @@ const {
 } = require('../connection/replies');
 const { ask, dial, roundTrip, sentinelAccess } = require('../connection/dial');
 const { until } = require('../shared/until');
+const { readLastSeen } = require('./last-seen');
 const { isResponding } = require('./server-state');
 
 /** @typedef {import('./types').SentinelFacts} SentinelFacts */
@@ -61,22 +62,6 @@ function masterFacts(reply, replicas) {
     hasNeverReplied: master.runid === '',
     readAt: performance.now()
   };
-}
-
-/**
- * A Sentinel keeps each node's last reply to INFO, which is all that doctor can learn about a stopped node's data.
- * @param {any} client
- * @param {string} name
- * @returns {Promise<SentinelFacts['lastSeen']>}
- */
-async function lastSeenPositions(client, name) {
-  const entries = (await ask(client, [], 'sentinel', 'info-cache', name))?.[1];
-  if (!Array.isArray(entries)) return undefined;
-  return entries.map((entry) => {
-    const info = parseInfo(entry?.[1]);
-    const offset = Number(info.slave_repl_offset ?? info.master_repl_offset ?? 0);
-    return { runId: info.run_id, replicationId: info.master_replid, offset };
-  });
 }
 
 /** @param {unknown} reply of get-master-addr-by-name */
@@ -218,8 +203,7 @@ async function examine(client, name) {
   const masters =
     group.names === null ? instancesIn(await ask(client, denied, 'sentinel', 'masters')) : undefined;
   const otherNames = masters?.map((master) => master.name);
-  const lastSeen =
-    group.master && !isResponding(group.master) ? await lastSeenPositions(client, name) : undefined;
+  const lastSeen = group.master && !isResponding(group.master) ? await readLastSeen(client, name) : {};
 
   // This comes last, because a subscribed connection accepts no other commands.
   const subscribed = await maySubscribe(client);
@@ -233,7 +217,7 @@ async function examine(client, name) {
     ...info,
     quorumCheck: check,
     otherNames,
-    lastSeen,
+    ...lastSeen,
     denied
   };
 }

@@ -46,6 +46,8 @@ export interface SentinelFacts {
   };
   /** What each node last reported to this Sentinel. Collected only while the master does not reply. */
   lastSeen?: DataPosition[];
+  /** The ACL denies SENTINEL INFO-CACHE. The apps do not need that command, so `denied` leaves it out. */
+  isLastSeenDenied?: boolean;
   peers?: PeerFacts[];
   replicas?: ReplicaFacts[];
   /** SENTINEL CKQUORUM. */

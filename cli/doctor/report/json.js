@@ -7,6 +7,7 @@ const INTERNAL_FIELDS = new Set([
   'flaggedFor',
   'hasNeverReplied',
   'isFirst',
+  'isLastSeenDenied',
   'isOverdue',
   'isWriteUnanswered',
   'lacksBlacklistKey',
