@@ -1,13 +1,15 @@
 // test: slow
 'use strict';
 
-// A few histories of `npm run recovery`. None of them needs an exemption.
+// A few histories of `npm run recovery`.
 
 const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const path = require('node:path');
 const { describe, it } = require('node:test');
-const { Deployment, end, writesOn } = require('../recovery/deployment');
-const { startServers } = require('../recovery/operator');
+const { Deployment, RDB } = require('../recovery/deployment');
 const { runRound } = require('../recovery/round');
+const { blocksOf, paste } = require('../recovery/shell');
 const { longOnly } = require('../support/long-tests');
 
 const SEEDS = [
@@ -16,32 +18,51 @@ const SEEDS = [
   [1, 'promotion'],
   ...longOnly([2, 'page'], [13, 'page'], [18, 'page'], [4, 'promotion'])
 ];
+const SCENARIOS = [
+  ['all servers were shut down normally', 'newest data'],
+  ['a replica has started on an empty disk', 'newest data'],
+  ['the newest snapshot is damaged', 'newest data'],
+  ['the master has dropped its offset', 'newest data'],
+  ['the newest node has replicaof in an included file', 'newest data'],
+  ['the quick way starts a master with an old snapshot', 'restored from a copy'],
+  ['the append-only file lacks what the memory has', 'restored from a copy'],
+  ['the master is empty, and its replicas are stopped', 'restored from a copy'],
+  ...longOnly(
+    ['SAVE replaces the only good snapshot', 'restored from a copy'],
+    ['the master is outdated, and its replicas have a wrong masterauth', 'restored from a copy'],
+    ['there are two masters', 'restored from a copy']
+  )
+];
 const skip = process.platform !== 'linux' && 'needs the GNU versions of sed and find';
 
 describe('following the advice for a deployment without a master', { concurrency: 4, skip }, () => {
   for (const [seed, expectedWay] of SEEDS) {
     it(`seed ${seed}: the ${expectedWay} keeps the newest data`, async () => {
-      const { way, result, story } = await runRound(seed);
+      const { way, result, story } = await runRound(seed, 'random faults');
       assert.deepEqual([way, result], [expectedWay, 'newest data'], story);
     });
   }
 
-  it('starting the last master first is enough after a normal shutdown', async (t) => {
+  for (const [title, expected] of SCENARIOS) {
+    it(`${title}: ${expected}`, async () => {
+      const { result, story } = await runRound(1, title);
+      assert.equal(result, expected, story);
+    });
+  }
+
+  it('no block saves after a failed copy, or stops a node after a failed SAVE', async (t) => {
     const deployment = new Deployment({ appendOnly: false, priorities: [100, 100, 100] });
     t.after(() => deployment.stop());
     await deployment.start();
-    const { hosts } = deployment;
-    const [master, ...replicas] = hosts;
-    await Promise.all(
-      [...hosts.map(({ sentinel }) => sentinel), ...replicas.map(({ node }) => node)].map((server) =>
-        end(server)
-      )
-    );
-    await deployment.write(master.node);
-    await end(master.node);
+    const [host] = deployment.hosts;
+    const snapshot = path.join(host.node.dir, RDB);
+    fs.rmSync(snapshot, { force: true });
 
-    await startServers(hosts, master);
-    await deployment.healthyMaster();
-    for (const { node } of hosts) assert.deepEqual(await writesOn(node), ['1']);
+    assert.match(await paste(host, `DATA=$DATA/missing\n${blocksOf('2.')[0]}`), /^cp: /);
+    assert.ok(!fs.existsSync(snapshot));
+
+    fs.mkdirSync(snapshot);
+    for (const step of ['2.', '3.']) assert.match(await paste(host, blocksOf(step)[0]), /^ERR/);
+    assert.equal(await host.node.cli('DBSIZE'), 0);
   });
 });

@@ -18,9 +18,30 @@ const PASSWORD = 'secret';
 const PATIENT_MS = 600_000;
 const NOTICE_MS = 1000;
 const WRITES = 'writes';
+/** These are not the default names, so the operator has to adapt the page's commands. */
+const RDB = 'data.rdb';
+const AOF = 'data.aof';
 
-/** @type {(what: string, complaint: () => Promise<string | undefined>) => Promise<void>} */
-const waitFor = (what, complaint) => pollUntilNo(complaint, { timeout: 90_000, what });
+/** @param {boolean} appendOnly */
+const fileLines = (appendOnly) => [
+  `appendonly ${appendOnly ? 'yes' : 'no'}`,
+  `dbfilename ${RDB}`,
+  `appendfilename ${AOF}`
+];
+
+/** @param {string} folder */
+const dataFilesIn = (folder) =>
+  fs.readdirSync(folder).filter((name) => [RDB, AOF, 'appendonlydir'].includes(name));
+
+/** @param {RedisServer} node @returns {string[]} the copies of its folder that the operator has made */
+const copiesOf = ({ dir }) =>
+  fs
+    .readdirSync(path.dirname(dir))
+    .map((name) => path.join(path.dirname(dir), name))
+    .filter((other) => other.startsWith(`${dir}.`));
+
+/** @type {(what: string, complaint: () => Promise<string | undefined>, timeout?: number) => Promise<void>} */
+const waitFor = (what, complaint, timeout = 90_000) => pollUntilNo(complaint, { timeout, what });
 
 /** @param {RedisServer} node */
 const isLinked = async (node) => (await node.cli('ROLE'))[3] === 'connected';
@@ -42,6 +63,12 @@ async function end(server, signal = 'SIGTERM') {
 /** @param {RedisServer} server */
 async function start(server) {
   if (!server.alive) await server.start();
+}
+
+/** @param {Pick<Host, 'node'>} host */
+async function eraseDisk({ node }) {
+  await end(node, 'SIGKILL');
+  for (const name of dataFilesIn(node.dir)) fs.rmSync(path.join(node.dir, name), { recursive: true });
 }
 
 class Deployment {
@@ -70,7 +97,7 @@ class Deployment {
     /** @type {RedisServer[]} */
     const nodes = [];
     for (const priority of this.shape.priorities) {
-      const args = ['save 3600 1', `replica-priority ${priority}`, this.#appendOnlyLine()];
+      const args = ['save 3600 1', `replica-priority ${priority}`, ...fileLines(this.shape.appendOnly)];
       nodes.push(this.#own(await startRedis({ password: PASSWORD, replicaOf: nodes[0], args })));
     }
     await waitFor('the replicas have no link', () => this.whyNotFollowed(nodes[0], nodes));
@@ -88,6 +115,7 @@ class Deployment {
   }
 
   stop() {
+    for (const copy of this.hosts.flatMap(({ node }) => copiesOf(node))) fs.rmSync(copy, { recursive: true });
     return Promise.all(this.#servers.map((server) => server.stop()));
   }
 
@@ -95,11 +123,11 @@ class Deployment {
    * Adds a write, and waits until the replicas that have a link have it too.
    * @param {RedisServer} master
    */
-  async write(master) {
+  async write(master, replicas = this.replyingNodes) {
     const write = String(++this.#writeCount);
     await master.cli('RPUSH', WRITES, write);
     await waitFor('a write is not replicated', async () => {
-      for (const node of this.replyingNodes)
+      for (const node of replicas)
         if ((await isLinked(node)) && !(await writesOn(node)).includes(write)) return `${node.port} lacks it`;
       return undefined;
     });
@@ -111,22 +139,28 @@ class Deployment {
       await sentinel.cli('SENTINEL', 'SET', NAME, 'down-after-milliseconds', ms);
   }
 
-  /** @returns {Promise<string[]>} the writes that this node would load, read from a copy of its folder */
-  async writesOnDisk(/** @type {RedisServer} */ node) {
-    const reader = this.#own(await startRedis({ args: [this.#appendOnlyLine()] }));
-    await end(reader, 'SIGKILL');
-    for (const name of fs.readdirSync(reader.dir).filter((file) => file.startsWith('appendonly')))
-      fs.rmSync(path.join(reader.dir, name), { recursive: true });
-    for (const name of fs.readdirSync(node.dir).filter((file) => /^(?:dump\.rdb|appendonly)/.test(file))) {
+  /**
+   * @param {string} folder which stays unchanged
+   * @returns {Promise<string[]>} the writes that a node would load from it
+   */
+  async writesIn(folder, appendOnly = this.shape.appendOnly) {
+    const reader = this.#own(await startRedis({ args: fileLines(appendOnly) }));
+    await eraseDisk({ node: reader });
+    for (const name of dataFilesIn(folder)) {
       const filter = (/** @type {string} */ file) => !path.basename(file).startsWith('temp-');
-      fs.cpSync(path.join(node.dir, name), path.join(reader.dir, name), { recursive: true, filter });
+      fs.cpSync(path.join(folder, name), path.join(reader.dir, name), { recursive: true, filter });
     }
 
-    await reader.start();
-    await waitFor('the data is not loaded', () => writesOn(reader).then(() => undefined));
-    const writes = await writesOn(reader);
-    await reader.stop();
-    return writes;
+    try {
+      await reader.start();
+      await waitFor('the data is not loaded', () => writesOn(reader).then(() => undefined));
+      return await writesOn(reader);
+    } catch (error) {
+      if (reader.logTail().includes('RDB ERROR DETECTED')) return [];
+      throw error;
+    } finally {
+      await reader.stop();
+    }
   }
 
   /**
@@ -148,10 +182,13 @@ class Deployment {
     return /** @type {RedisServer} */ (this.#servers.find((server) => server.port === Number(port)));
   }
 
-  /** @returns {Promise<RedisServer>} the master, once all nodes follow it, and all Sentinels know the whole deployment */
-  async healthyMaster() {
+  /**
+   * @param {number} [timeout]
+   * @returns {Promise<RedisServer>} the master, once all nodes follow it, and all Sentinels know the whole deployment
+   */
+  async healthyMaster(timeout) {
     const others = this.hosts.length - 1;
-    await waitFor('the deployment is not healthy', async () => {
+    const complaint = async () => {
       const master = await this.masterOf(this.hosts[0].sentinel);
       for (const { name, sentinel } of this.hosts) {
         const view = toObject(await sentinel.cli('SENTINEL', 'MASTER', NAME));
@@ -161,12 +198,9 @@ class Deployment {
           return `the Sentinel of ${name} reports ${JSON.stringify(view)}`;
       }
       return this.whyNotFollowed(master);
-    });
+    };
+    await waitFor('the deployment is not healthy', complaint, timeout);
     return this.masterOf(this.hosts[0].sentinel);
-  }
-
-  #appendOnlyLine() {
-    return `appendonly ${this.shape.appendOnly ? 'yes' : 'no'}`;
   }
 
   /** @param {RedisServer} server */
@@ -199,11 +233,15 @@ class Deployment {
   }
 }
 
+exports.AOF = AOF;
 exports.Deployment = Deployment;
 exports.NAME = NAME;
 exports.NOTICE_MS = NOTICE_MS;
 exports.PASSWORD = PASSWORD;
+exports.RDB = RDB;
+exports.copiesOf = copiesOf;
 exports.end = end;
+exports.eraseDisk = eraseDisk;
 exports.isLinked = isLinked;
 exports.start = start;
 exports.waitFor = waitFor;

@@ -137,8 +137,7 @@ class History {
     });
   }
 
-  async breakLink() {
-    const { name, node } = this.pickReplica();
+  async breakLink({ name, node } = this.pickReplica()) {
     if (!node.alive) return;
     await node.cli('CONFIG', 'SET', 'masterauth', 'wrong');
     await node.cli('CONFIG', 'REWRITE');

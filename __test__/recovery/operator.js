@@ -3,67 +3,21 @@
 // Does what doctor and docs/recovery.md say. It reads only what those commands print, and never the data.
 
 const assert = require('node:assert/strict');
-const { execFile } = require('node:child_process');
 const fs = require('node:fs');
-const path = require('node:path');
-const { promisify } = require('node:util');
+const { toObject } = require('../../scripts/servers/resp-client');
 const { TOOLS_USER } = require('../../scripts/servers/server-config');
-const { textOf } = require('../consumers/docs');
-const { NAME, NOTICE_MS, PASSWORD, end, start, waitFor } = require('./deployment');
+const { examine } = require('../support/examine');
+const { NAME, NOTICE_MS, end, eraseDisk, start, waitFor } = require('./deployment');
+const { blocksOf, paste, pasteOnAll, sectionOf } = require('./shell');
 
-/** @typedef {import('./deployment').Deployment} Deployment */
-/** @typedef {import('./deployment').Host} Host */
+/** @import { Deployment, Host } from './deployment' */
+/** @typedef {'page' | 'promotion' | 'precaution' | 'last master' | 'quick way'} Way */
+/** @typedef {{host: Host, folder: string, appendOnly: boolean}} Copy */
 
-const SECTIONS = textOf('docs/recovery.md').split(/^##+ /m);
-
-/**
- * @param {string} heading the beginning of one
- * @returns {string[]} the blocks of commands below it
- */
-function blocksOf(heading) {
-  const section = SECTIONS.find((text) => text.startsWith(heading)) ?? assert.fail(heading);
-  return [...section.matchAll(/^```\n(.*?)^```$/gms)].map(([, commands]) => commands);
-}
-
-/**
- * @param {Host} host
- * @returns {string} the page's first block, with the values that an operator adapts
- */
-function preparation({ node, sentinel }) {
-  // Valkey's programs have its name.
-  const tools = node.binary.replace(/server$/, '');
-  return blocksOf('Prepare')[0]
-    .replace('/var/lib/redis', node.dir)
-    .replace('/etc/redis/redis.conf', node.config)
-    .replace('/etc/redis/sentinel.conf', sentinel.config)
-    .replace('the password of the nodes', PASSWORD)
-    .replace('redis-cli -p 6379', `${tools}cli -p ${node.port}`)
-    .concat(`redis-check-rdb() { ${tools}check-rdb "$@"; }\n`);
-}
-
-/**
- * Pastes commands into the shell of a host. The servers are children of this process, so it stands in for `systemctl`.
- * @param {Host} host
- * @param {string} commands
- * @returns {Promise<string>} their output
- */
-async function paste(host, commands) {
-  let output = '';
-  for (const part of commands.split(/^(systemctl .*|cli SAVE)\n/m).filter(Boolean)) {
-    const [, action, unit] = /^systemctl (start|stop) "\$(NODE|SENTINEL)"$/.exec(part) ?? [];
-    if (action) {
-      await (action === 'start' ? start : end)(unit === 'NODE' ? host.node : host.sentinel);
-      host.isHung &&= unit !== 'NODE';
-    } else if (!(host.isHung && part === 'cli SAVE')) {
-      const shell = promisify(execFile)('bash', ['-c', preparation(host) + part]);
-      output += (await shell.catch((error) => error)).stdout;
-    }
-  }
-  return output;
-}
-
-/** @type {(hosts: Host[], commands: string) => Promise<string[]>} */
-const pasteOnAll = (hosts, commands) => Promise.all(hosts.map((host) => paste(host, commands)));
+const PRECAUTION = /recovery\.md#2-/;
+const LINKED = /master_link_status:up/;
+/** Stands for the minute that the quick way waits. */
+const QUICK_WAY_MS = 20_000;
 
 /**
  * Waits for a node's link, and corrects its password if its log complains.
@@ -83,56 +37,168 @@ const awaitNode = ({ name, node }, isReady) =>
   });
 
 /**
+ * Repeats the first block of step 2 or 3 until it prints no error.
+ * @param {Host[]} hosts
+ * @param {string} step
+ */
+async function save(hosts, step) {
+  for (const host of hosts) {
+    await waitFor(`step ${step} fails on ${host.name}`, async () => {
+      const output = await paste(host, blocksOf(step)[0]);
+      return /^(?:OK\n|.*Connection refused\n|)$/.test(output) ? undefined : output;
+    });
+  }
+}
+
+/**
+ * Steps 1 to 3.
+ * @param {Host[]} hosts
+ */
+async function stopServers(hosts) {
+  await pasteOnAll(hosts, blocksOf('1.')[0]);
+  await save(hosts, '2.');
+  await save(hosts, '3.');
+  await pasteOnAll(hosts, blocksOf('3.')[1]);
+}
+
+/** @param {Host} host */
+const addressOf = ({ node }) => `${node.host} ${node.port}`;
+
+/**
+ * Step 4.
+ * @param {Host[]} hosts
+ * @returns {Promise<Host[]>} beginning with the best one
+ */
+async function rank(hosts) {
+  const outputs = await pasteOnAll(hosts, blocksOf('4.')[0]);
+  const markOf = (/** @type {Host} */ host) => {
+    const output = outputs[hosts.indexOf(host)];
+    const [position] = /(?<=repl-offset = ')\d+|^\d{4}-\S+/.exec(output) ?? [];
+    if (/ERROR| 0 keys/.test(output) || !(position || output.includes('keys read'))) return '0';
+    if (position) return `2 ${position}`;
+    return outputs.every((text) => text.includes(`${NAME} ${addressOf(host)} `)) ? '3' : '1';
+  };
+  return hosts.toSorted((a, b) => markOf(b).localeCompare(markOf(a), 'en', { numeric: true }));
+}
+
+/**
+ * Step 5.
+ * @param {Host[]} hosts
+ * @param {Host} chosen
+ */
+async function nameMaster(hosts, chosen) {
+  const [rename, follow] = blocksOf('5.');
+  const address = addressOf(chosen);
+  for (const host of hosts) {
+    const commands = rename.replace('10.0.0.12 6379', address) + (host === chosen ? '' : follow);
+    assert.equal(await paste(host, commands), `sentinel monitor ${NAME} ${address} 2\n`);
+  }
+}
+
+/**
+ * Step 6 for one node.
+ * @param {Host} host
+ * @returns {Promise<boolean>} whether it has keys
+ */
+async function startNode(host, wanted = /loading:0\s+role:master/) {
+  const [startUnit, showState] = blocksOf('6.')[0].split(/(?<=\n)/);
+  await paste(host, startUnit);
+  await awaitNode(host, async () => wanted.test(await paste(host, showState)));
+  return (await paste(host, showState)).includes('db0:keys=');
+}
+
+/**
  * Steps 6 and 7.
  * @param {Host[]} hosts
  * @param {Host} chosen
  */
 async function startServers(hosts, chosen) {
-  const [startNode, showLink] = blocksOf('6.')[0].split(/(?<=\n)/);
-  for (const host of [chosen, ...hosts.filter((other) => other !== chosen)]) {
-    await paste(host, startNode);
-    const wanted = host === chosen ? 'role:master' : 'master_link_status:up';
-    await awaitNode(host, async () => (await paste(host, showLink)).includes(wanted));
+  await startNode(chosen);
+  for (const host of hosts.filter((other) => other !== chosen)) {
+    await startNode(host, LINKED).catch(async (error) => {
+      if (!host.node.logTail().includes('RDB ERROR')) throw error;
+      await eraseDisk(host);
+      await startNode(host, LINKED);
+    });
   }
   await pasteOnAll(hosts, blocksOf('7.')[0]);
 }
 
-/**
- * Steps 5 to 7.
- * @param {Host[]} hosts
- * @param {Host} chosen
- */
-async function startWithMaster(hosts, chosen) {
-  const [rename, follow] = blocksOf('5.');
-  const address = `${chosen.node.host} ${chosen.node.port}`;
-  for (const host of hosts) {
-    const commands = rename.replace('10.0.0.12 6379', address) + (host === chosen ? '' : follow);
-    assert.equal(await paste(host, commands), `sentinel monitor ${NAME} ${address} 2\n`);
+/** @param {Deployment} deployment */
+async function followPage({ hosts }) {
+  await stopServers(hosts);
+  const ranked = await rank(hosts);
+  for (const chosen of ranked) {
+    await nameMaster(hosts, chosen);
+    if ((await startNode(chosen)) || chosen === ranked.at(-1)) return startServers(hosts, chosen);
+    await end(chosen.node);
   }
-  await startServers(hosts, chosen);
+}
+
+/** @param {Deployment} deployment that was shut down normally */
+async function startLastMaster({ hosts }) {
+  await save(hosts, '2.');
+  const masters = hosts.filter(({ node }) => !/^replicaof /m.test(fs.readFileSync(node.config, 'utf8')));
+  assert.equal(masters.length, 1);
+  await startServers(hosts, masters[0]);
 }
 
 /** @param {Deployment} deployment */
-async function followPage({ hosts }) {
-  try {
-    for (const step of ['1.', '2.', '3.']) await pasteOnAll(hosts, blocksOf(step)[0]);
-    for (const { node } of hosts) assert.equal(copiesOf(node.dir).length, 2, 'the data is copied twice');
-  } finally {
-    for (const copy of hosts.flatMap(({ node }) => copiesOf(node.dir))) fs.rmSync(copy, { recursive: true });
-  }
+async function takeQuickWay(deployment) {
+  const { hosts } = deployment;
+  await save(hosts, '2.');
+  for (const { node, sentinel } of hosts) await Promise.all([start(node), start(sentinel)]);
 
-  const outputs = await pasteOnAll(hosts, blocksOf('4.')[0]);
-  const marks = outputs.map((text) => /repl-offset = '(\d+)'/.exec(text)?.[1] ?? text);
-  const [highest] = marks.toSorted((a, b) => b.localeCompare(a, 'en', { numeric: true }));
-  await startWithMaster(hosts, hosts[marks.indexOf(highest)]);
+  const isHung = hosts.some((host) => host.isHung);
+  if (isHung || !(await deployment.healthyMaster(QUICK_WAY_MS).catch(() => false)))
+    await followPage(deployment);
 }
 
-/** @param {string} folder */
-const copiesOf = (folder) =>
-  fs
-    .readdirSync(path.dirname(folder))
-    .map((name) => path.join(path.dirname(folder), name))
-    .filter((other) => other.startsWith(`${folder}.`));
+/**
+ * Follows "Choose again from the copies".
+ * @param {Deployment} deployment
+ * @param {Copy} copy
+ */
+async function restoreCopy({ hosts, shape }, { host, folder, appendOnly }) {
+  const [list, restore] = blocksOf('Choose again');
+  await stopServers(hosts);
+  const listing = await paste(host, blocksOf('4.')[0] + list);
+  assert.match(listing.split(`${folder}\n`)[1], /^(?:\[|\d{4}-)/);
+  assert.equal(await paste(host, `COPY=${folder}\n${restore}`), '');
+
+  const needsSnapshot = shape.appendOnly && !appendOnly;
+  if (needsSnapshot) await paste(host, `sed -i 's/^appendonly yes/appendonly no/' "$NODE_FILE"`);
+  await nameMaster(hosts, host);
+  await startServers(hosts, host);
+  if (!needsSnapshot) return;
+
+  const commands = sectionOf('Choose again').match(/(?<=`)cli [^`]+/g) ?? [];
+  assert.equal(await paste(host, commands.join('\n')), 'OK\nOK\n');
+}
+
+/**
+ * Runs doctor, takes its precaution if it advises one, and lets the other nodes join the master.
+ * @param {Deployment} deployment
+ */
+async function restoreReplicas(deployment, witness = deployment.runningSentinels[0]) {
+  const { hosts, env } = deployment;
+  const master = await deployment.masterOf(witness);
+  const others = hosts.filter(({ node }) => node !== master);
+  const { findings } = await examine(env);
+  if (findings.some(({ advice = '' }) => PRECAUTION.test(advice))) await save(others, '2.');
+
+  for (const { node, isHung } of others)
+    if (node.alive && !isHung && (await node.cli('ROLE'))[0] === 'master') await end(node);
+  for (const host of hosts) {
+    host.node.resume();
+    host.isHung = false;
+    await Promise.all([start(host.node), start(host.sentinel)]);
+  }
+
+  await deployment.setDownAfter();
+  for (const host of others)
+    await awaitNode(host, async () => !(await deployment.whyNotFollowed(master, [host.node])));
+}
 
 /**
  * Waits for the promotion, or requests it, and then starts the other servers.
@@ -140,29 +206,31 @@ const copiesOf = (folder) =>
  * @param {string} advice
  */
 async function followPromotion(deployment, advice) {
-  const { hosts, runningSentinels } = deployment;
+  assert.match(advice, /Wait until the Sentinels have promoted|SENTINEL FAILOVER/);
+  const { runningSentinels } = deployment;
   const [, command, port] = /(SENTINEL FAILOVER \S+) on Sentinel [\d.]+:(\d+)/.exec(advice) ?? [];
   const leader = runningSentinels.find((sentinel) => sentinel.port === Number(port));
   const witness = leader ?? runningSentinels[0];
 
-  // This only shortens the wait.
-  await deployment.setDownAfter(NOTICE_MS);
+  // This only shortens the wait. The replicas stay eligible if their links broke less than ten such periods ago.
+  const silence = Number(toObject(await witness.cli('SENTINEL', 'MASTER', NAME))['last-ok-ping-reply']);
+  await deployment.setDownAfter(NOTICE_MS + Math.round(silence / 5));
   await waitFor('no replica is promoted', async () => {
     if (deployment.replyingNodes.includes(await deployment.masterOf(witness))) return undefined;
     await leader?.cli(...command.split(' '));
     return 'the Sentinel names the old master';
   });
   await deployment.setDownAfter();
-
-  const master = await deployment.masterOf(witness);
-  for (const host of hosts) {
-    host.node.resume();
-    host.isHung = false;
-    await Promise.all([start(host.node), start(host.sentinel)]);
-  }
-  await deployment.setDownAfter();
-  for (const host of hosts.filter(({ node }) => node !== master))
-    await awaitNode(host, async () => !(await deployment.whyNotFollowed(master, [host.node])));
+  await restoreReplicas(deployment, witness);
 }
 
-module.exports = { followPage, followPromotion, startServers };
+/** @type {Record<Way, (deployment: Deployment, advice: string) => Promise<void>>} */
+const WAYS = {
+  page: followPage,
+  promotion: followPromotion,
+  precaution: (deployment) => restoreReplicas(deployment),
+  'last master': startLastMaster,
+  'quick way': takeQuickWay
+};
+
+module.exports = { WAYS, restoreCopy };

@@ -29,7 +29,7 @@ it('docs/recovery.md restores a deployment of setup, with TLS and ACL users', { 
     ssh ${MASTER} 'kill -9 $(cat /run/redis-node.pid /run/redis-watch.pid)'`);
   await site.until('set -a; . ./app.env; redis-native doctor', /cannot tell which node .*recovery\.md/);
 
-  for (const heading of ['1.', '2.', '3.']) await pasteOnAll(step(heading));
+  for (const block of [step('1.'), step('2.'), step('3.'), step('3.', 1)]) await pasteOnAll(block);
   const offsets = (await pasteOnAll(step('4.'))).map((text) => Number(/'(\d+)'/.exec(text)?.[1] ?? -1));
   assert.equal(SERVERS[offsets.indexOf(Math.max(...offsets))], NEWEST);
 

@@ -14,6 +14,7 @@ const {
   checkRejections,
   withBlindSpots
 } = require('./local-apps');
+const { withLoneMaster } = require('./lone-master');
 const { checkMemory } = require('./memory');
 const { withMigration } = require('./migration');
 const { withMissingMaster } = require('./missing-master');
@@ -67,7 +68,8 @@ function runChecks(facts, planned) {
     ...checkRoundTrips(facts),
     ...checkClocks(facts)
   );
-  return withBlindSpots(facts, withMissingMaster(facts, withMigration(facts, findings)));
+  const advised = withLoneMaster(facts, withMissingMaster(facts, withMigration(facts, findings)));
+  return withBlindSpots(facts, advised);
 }
 
 /**
