@@ -42,9 +42,10 @@ run_uploaded() { # HOST SCRIPT ACTION
 upload_server() { # SERVER ACTION
   [ -d "./$1" ] || fail "$1 is not a server of this deployment: $SERVERS. For a new address, use redis-native setup --replace."
   # Each server keeps a copy of this folder without the private keys, in case the folder is lost.
+  # For a link without a target, tar prints a warning and exits with 1.
   # shellcheck disable=SC2046,SC2086 # lists of names
   tar -chf "$temporary/deployment.tar" --exclude '*.key' --exclude redis.crt \
-    .gitignore ca.crt servers.sh proxy ./*.env $SERVERS $(ls proxies move.json passwords.json 2>/dev/null)
+    .gitignore ca.crt servers.sh proxy ./*.env $SERVERS $(ls proxies move.json passwords.json 2>/dev/null) || [ $? = 1 ]
   tar -chf - -C "./$1" . -C "$temporary" deployment.tar | run_uploaded "$1" server.sh "$2"
 }
 
