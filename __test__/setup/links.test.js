@@ -3,10 +3,13 @@
 // Symbolic links in a deployment folder.
 
 const assert = require('node:assert/strict');
-const { execFileSync } = require('node:child_process');
+const { execFileSync, spawnSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
+const { writeFiles } = require('../../cli/deployment/file-access');
+const { DeploymentFolder } = require('../../cli/deployment/folder');
+const { filesOf } = require('../../cli/setup/files');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { COMMITS } = require('./earlier-builds');
 const { HOSTS, assertRefused, folderOf } = require('./edited-folder');
@@ -72,4 +75,76 @@ it('servers.sh uploads the targets of links', async () => {
   const uploaded = (type) => execFileSync('find', [host, '-type', type], { encoding: 'utf8' });
   assert.equal(uploaded('l'), '');
   for (const name of ['app.env', 'redis.key', 'haproxy.cfg']) assert.ok(uploaded('f').includes(name), name);
+});
+
+it('setup --replace keeps the links into the folder that it renames', async () => {
+  const folder = folderOf(COMMITS.at(-1));
+  const links = [`${HOSTS[1]}/server.sh`, `${HOSTS[2]}/compose.yaml`, '127.0.0.44/sentinel/tls/ca.crt'];
+  link(folder, links[0], `../${HOSTS[0]}/server.sh`);
+  link(folder, links[1], `../${HOSTS[0]}/compose.yaml`);
+  link(folder, `${HOSTS[0]}/sentinel/tls/ca.crt`, path.join(folder.cwd, HOSTS[0], 'redis/tls/ca.crt'));
+
+  const { code, text } = await folder.setup('--replace', HOSTS[0], '127.0.0.44');
+  assert.equal(code, 0, text);
+  for (const name of links)
+    assert.ok(fs.lstatSync(path.join(folder.cwd, name)).isSymbolicLink() && folder.read(name), name);
+});
+
+it('setup --replace does not overwrite a certificate that another server uses', async () => {
+  const folder = folderOf(COMMITS.at(-1));
+  for (const name of ['redis/tls/redis.crt', 'redis/tls/redis.key'])
+    link(folder, `${HOSTS[1]}/${name}`, `../../../${HOSTS[0]}/${name}`);
+  await assertRefused(folder, /same file as 127\.0\.0\.41\/redis/, ['--replace', HOSTS[1], '127.0.0.44']);
+});
+
+it('an app.env that is a link to plain.env gets the variables for TLS', () => {
+  const cwd = temporaryFolder('migrated-');
+  const servers = HOSTS.map((host) => ({ host, port: 1, sentinelPort: 2, folder: host }));
+  const files = filesOf({ servers, old: { host: '127.0.0.1', port: 1, modules: [] } });
+  writeFiles({ ...files, 'plain.env': files['app.env'] }, cwd);
+  link({ cwd }, 'app.env', 'plain.env');
+
+  process.chdir(cwd);
+  new DeploymentFolder().record({ master: servers[0], isTlsOnly: true });
+  assert.match(fs.readFileSync('app.env', 'utf8'), /^ENABLE_JAMBONES_REDIS_TLS=1/m);
+});
+
+it('the permission to write the target of a link is enough', (t) => {
+  const cwd = temporaryFolder('permissions-');
+  const targets = ['closed/target', 'target'];
+  process.chdir(cwd);
+  fs.mkdirSync('closed');
+  for (const [n, target] of [...targets, 'closed/read-only'].entries()) {
+    fs.writeFileSync(target, 'the old text');
+    fs.chmodSync(target, targets.includes(target) ? 0o666 : 0o444);
+    fs.symlinkSync(target, `link${n}`);
+  }
+  fs.chmodSync(cwd, 0o777);
+  fs.chmodSync('closed', 0o555);
+
+  const owner = process.geteuid();
+  process.seteuid(owner || 1234);
+  t.after(() => {
+    process.seteuid(owner);
+    fs.chmodSync('closed', 0o700);
+  });
+
+  writeFiles({ link0: 'new', link1: 'new' });
+  assert.throws(() => writeFiles({ link0: 'newer', link2: 'newer' }), /Cannot write link2/);
+  for (const target of targets)
+    assert.deepEqual([fs.readFileSync(target, 'utf8'), fs.statSync(target).uid], ['new', owner]);
+  assert.deepEqual(fs.readdirSync('.'), ['closed', 'link0', 'link1', 'link2', 'target']);
+});
+
+it("servers.sh installs despite a link without a target, such as an editor's lock", async () => {
+  const folder = folderOf(COMMITS.at(-1));
+  await folder.setup('--update');
+  link(folder, `${HOSTS[0]}/redis/.#redis.conf`, 'user@host.1234');
+  const bin = temporaryFolder('ssh-');
+  const ssh = '#!/bin/sh\ntar -tf - >/dev/null && case $4 in *status) echo "sentinel $3:1" ;; esac';
+  fs.writeFileSync(path.join(bin, 'ssh'), ssh, { mode: 0o700 });
+
+  const options = { cwd: folder.cwd, env: { PATH: `${bin}:${process.env.PATH}` }, encoding: 'utf8' };
+  const { status, stderr } = spawnSync('sh', ['servers.sh', 'install', HOSTS[0]], options);
+  assert.equal(status, 0, stderr);
 });

@@ -8,28 +8,11 @@ const path = require('node:path');
 const { ifReadable } = require('../shared/processes');
 const { readSettingsFile } = require('../shared/settings-file');
 const { CommandLineError } = require('../terminal/command-line-error');
+const { isLink, targetOf } = require('./links');
 const { normalizeConf } = require('./redis-conf');
 const { decode, describeEncoding, encode, isText } = require('./text-encoding');
 
 /** @typedef {Record<string, string>} Files file contents by path */
-
-/** @param {string} file */
-const isLink = (file) => fs.lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink();
-
-/**
- * @param {string} file
- * @returns {string} the path to which its symbolic links lead. Only the folder of that path has to exist
- */
-function targetOf(file) {
-  // This also throws for a loop of links.
-  const stats = fs.statSync(file, { throwIfNoEntry: false });
-  if (stats && !stats.isFile()) throw new Error('it is not a regular file');
-
-  const folder = fs.realpathSync(path.dirname(file));
-  return isLink(file)
-    ? targetOf(path.resolve(folder, fs.readlinkSync(file)))
-    : path.join(folder, path.basename(file));
-}
 
 /**
  * Writes the next contents of a file beside it.
@@ -48,18 +31,51 @@ function writeTemporary(temporary, file, bytes) {
 }
 
 /**
+ * @param {string} file
+ * @param {Buffer} bytes
+ */
+function overwrite(file, bytes) {
+  // If the file were truncated first, a full disk could leave it empty.
+  fs.writeFileSync(file, bytes, { flag: 'r+' });
+  fs.truncateSync(file, bytes.length);
+}
+
+/**
+ * @param {string} temporary
+ * @param {string} file
+ * @param {Buffer} bytes
+ * @returns {() => void} changes the file
+ */
+function prepareChange(temporary, file, bytes) {
+  try {
+    writeTemporary(temporary, file, bytes);
+    return () => fs.renameSync(temporary, targetOf(file));
+  } catch (error) {
+    const { code } = /** @type {NodeJS.ErrnoException} */ (error);
+    if (!isLink(file) || (code !== 'EACCES' && code !== 'EPERM')) throw error;
+
+    // The target may be writable although it, or its folder, belongs to another account.
+    fs.closeSync(fs.openSync(file, 'r+'));
+    return () => overwrite(file, bytes);
+  }
+}
+
+/**
  * Writes files that only their owner can read. Each file is replaced atomically, and none before all have been written.
- * A symbolic link stays, and its target keeps its owner and permissions.
+ * A symbolic link stays, and its target keeps its owner and permissions, if necessary by being overwritten in place.
  * @param {Files} files
  * @param {string} [folder]
+ * @param {{dryRun?: boolean}} [options] a dry run only throws if a file cannot be written
  */
-function writeFiles(files, folder = '.') {
+function writeFiles(files, folder = '.', { dryRun = false } = {}) {
   // A fixed name, such as redis.conf.new, could be that of an operator's file.
   const suffix = `.${randomBytes(6).toString('hex')}.new`;
   /** @type {Map<string, string>} the first name that leads to each target */
   const names = new Map();
   /** @type {Set<string>} */
   const changed = new Set();
+  /** @type {(() => void)[]} */
+  const changes = [];
 
   /** @param {string} name */
   function prepare(name) {
@@ -74,7 +90,7 @@ function writeFiles(files, folder = '.') {
     // The target of a link may be read-only.
     if (changed.has(target) || (isLink(file) && ifReadable(() => readBytes(file).equals(bytes)))) return;
     changed.add(target);
-    writeTemporary(target + suffix, file, bytes);
+    changes.push(prepareChange(target + suffix, file, bytes));
   }
 
   try {
@@ -85,7 +101,7 @@ function writeFiles(files, folder = '.') {
         throw new CommandLineError(`Cannot write ${name}: ${/** @type {Error} */ (error).message}`);
       }
     }
-    for (const target of changed) fs.renameSync(target + suffix, target);
+    if (!dryRun) for (const change of changes) change();
   } finally {
     for (const target of changed) fs.rmSync(target + suffix, { force: true });
   }

@@ -10,6 +10,7 @@ const { sentinelsIn } = require('../deployment/env-file');
 const { readFile, writeFiles } = require('../deployment/file-access');
 const { DeploymentFolder, confPath } = require('../deployment/folder');
 const { setLines } = require('../deployment/lines');
+const { isSameFile, renameFolder } = require('../deployment/links');
 const { say } = require('../terminal/say');
 const { addressOf } = require('./addresses');
 const { certificateFiles } = require('./certificates');
@@ -62,6 +63,27 @@ function checkSentinelLists(envFiles, oldHost, newHost) {
 }
 
 /**
+ * The new certificate is valid only for the new address, so it would lock out a server that shares the file.
+ * @param {string[]} names of the certificates and keys
+ * @param {string} oldHost
+ * @param {DeploymentFolder} folder
+ */
+function refuseSharedCertificates(names, oldHost, { servers }) {
+  const ofOthers = servers
+    .filter(({ folder }) => folder !== oldHost)
+    .flatMap(({ folder }) => names.map((name) => folder + name.slice(oldHost.length)));
+
+  for (const name of names) {
+    const shared = ofOthers.find((other) => isSameFile(name, other));
+    if (!shared) continue;
+    throw new Refusal(
+      `${name} is the same file as ${shared}, but the new server needs its own. ` +
+        'Replace the symbolic links by copies, and run this command again.'
+    );
+  }
+}
+
+/**
  * @param {Deployment} deployment
  * @param {string} oldHost
  * @param {string} newHost
@@ -96,9 +118,12 @@ async function changeHost(deployment, oldHost, newHost) {
     throw new Refusal(`${oldHost} is still running. Stop it first:`, [`./servers.sh stop ${oldHost}`]);
   }
 
+  const certificates = certificateFiles({ ...server, host: newHost }, readCa());
+  refuseSharedCertificates(Object.keys(certificates), oldHost, deployment.folder);
+
   const [redisConf, sentinelConf] = [confPath(oldHost, 'redis'), confPath(oldHost, 'sentinel')];
   writeFiles({
-    ...certificateFiles({ ...server, host: newHost }, readCa()),
+    ...certificates,
     [redisConf]: setLines(readFile(redisConf), { 'replica-announce-ip': newHost }),
     [sentinelConf]: setLines(readFile(sentinelConf), { 'sentinel announce-ip': newHost }),
     ...envFiles
@@ -106,7 +131,7 @@ async function changeHost(deployment, oldHost, newHost) {
 
   deployment.folder.addRevision(revision);
   // The rename comes last, so an interrupted run can be repeated.
-  fs.renameSync(oldHost, newHost);
+  renameFolder(oldHost, newHost);
 }
 
 /**
