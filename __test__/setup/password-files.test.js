@@ -3,10 +3,11 @@
 // What `move passwords` writes into the files of a folder.
 
 const assert = require('node:assert/strict');
+const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const { it } = require('node:test');
 const { DeploymentFolder } = require('../../cli/deployment/folder');
-const { replaceInFolder } = require('../../cli/deployment/password-files');
+const { planPasswordFiles, replaceInFolder } = require('../../cli/deployment/password-files');
 const { hashRuleOf } = require('../../cli/deployment/redis-conf');
 const { withPasswords } = require('../../cli/setup/template');
 const { longOnly } = require('../support/long-tests');
@@ -92,4 +93,36 @@ it("accepts an app.env with a password file, or with the operator's own user", (
 
   replace({ [app]: 'new' });
   assert.equal(read('app.env'), before);
+});
+
+it('replaces a password that other variables refer to, or that follows an option', () => {
+  const { edit, read } = enterFolder();
+  const { operator } = new DeploymentFolder().passwords('redis');
+  const linesWith = (password) => `SECRET=${password}
+JAMBONES_REDIS_SENTINEL_PASSWORD="\${SECRET}"
+JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD=$JAMBONES_REDIS_SENTINEL_PASSWORD
+CLI="redis-cli --pass ${password} --tls"
+`;
+  edit(/operator\.env/, () => linesWith(operator));
+
+  replace({ [operator]: 'new' });
+  assert.equal(read('operator.env'), linesWith('new'));
+});
+
+it('finds a file that cannot be written before the rotation begins', (t) => {
+  const { contents, cwd } = enterFolder();
+  const before = contents();
+  const folder = new DeploymentFolder();
+  const plan = () => planPasswordFiles(folder, { replacements: { [folder.passwords('redis').app]: 'new' } });
+  plan();
+  assert.deepEqual(contents(), before);
+
+  const owner = process.geteuid();
+  execFileSync('chmod', ['-R', 'a=rX', cwd]);
+  process.seteuid(owner || 1234);
+  t.after(() => {
+    process.seteuid(owner);
+    execFileSync('chmod', ['-R', 'u+w', cwd]);
+  });
+  assert.throws(plan, /Cannot write/);
 });

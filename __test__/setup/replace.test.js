@@ -42,3 +42,11 @@ it('refuses a list of Sentinels without the old address, until it has the new on
   folder.edit(/app\.env/, (text) => text.replace('$FIRST', NEW));
   assert.equal((await folder.setup(...REPLACE)).code, 0);
 });
+
+it('replaces an address that other variables refer to', async () => {
+  const { edit, read, setup } = folderOf(COMMITS.at(-1));
+  const linesWith = (host) => `FIRST="${host}:20001"\nJAMBONES_REDIS_SENTINELS=$FIRST,${HOSTS[1]}:20001\n`;
+  edit(/app\.env/, () => linesWith(OLD));
+
+  assert.deepEqual([(await setup(...REPLACE)).code, read('app.env')], [0, linesWith(NEW)]);
+});

@@ -6,6 +6,9 @@ const SHELL_PART = /'[^'\n]*'|"(?:\\.|[^"\\\n])*"|\\.|[^ \t-\r'"\\;]/g;
 /** HAProxy has the same quotes. */
 const SHELL_WORD = new RegExp(`^(?:${SHELL_PART.source})+(?![^ \\t;])`);
 
+/** Limits the work for variables that refer to each other. */
+const MAX_REFERENCES = 20;
+
 /** @param {string} part of a shell word */
 function unquoted(part) {
   if (part.startsWith("'")) return part.slice(1, -1);
@@ -44,16 +47,39 @@ function assignmentsIn(text, name) {
 /**
  * @param {string} text
  * @param {string} name
+ */
+const lastAssignment = (text, name) => assignmentsIn(text, name).at(-1) ?? '';
+
+/**
+ * @param {string} value
+ * @param {string} text of its file
+ * @returns {string} with the values of that file's variables in place of references such as $NAME
+ */
+function expanded(value, text) {
+  let remaining = MAX_REFERENCES;
+  /** @type {(part: string) => string} */
+  const expand = (part) =>
+    part.replace(/\$(\w+)|\$\{(\w+)\}/g, (reference, bare, braced) => {
+      const [reading] = remaining-- > 0 ? readingsOf(lastAssignment(text, bare ?? braced)) : [];
+      return reading ? expand(reading.value) : reference;
+    });
+  return expand(value);
+}
+
+/**
+ * @param {string} text
+ * @param {string} name
  * @returns {string[]} the readings of the variable's last value; none if it is missing or empty
  */
-const valuesOf = (text, name) => readingsOf(assignmentsIn(text, name).at(-1) ?? '').map(({ value }) => value);
+const valuesOf = (text, name) =>
+  readingsOf(lastAssignment(text, name)).flatMap(({ value }) => [expanded(value, text), value]);
 
 /**
  * @param {string} text
  * @returns {string[]} the addresses in JAMBONES_REDIS_SENTINELS
  */
 function sentinelsIn(text) {
-  const list = assignmentsIn(text, 'JAMBONES_REDIS_SENTINELS').at(-1) ?? '';
+  const list = expanded(lastAssignment(text, 'JAMBONES_REDIS_SENTINELS'), text);
   return list.split('#')[0].match(/[^\s,"'`]+/g) ?? [];
 }
 

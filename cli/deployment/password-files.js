@@ -20,7 +20,7 @@ const PASSWORD_VARIABLES = ['JAMBONES_REDIS_SENTINEL_PASSWORD', 'JAMBONES_REDIS_
 const GENERATED_PASSWORD_VARIABLES = ['REDISCLI_AUTH', 'REDIS_PASSWORD', 'SENTINEL_PASSWORD'];
 
 /** What precedes a value that may be a password. A weak password may be the same as a name. */
-const BEFORE_VALUE = /(?:(?<!NAME|ACCOUNT)=|_PASSWORD )[ \t]*/g;
+const BEFORE_VALUE = /(?:(?<!NAME|ACCOUNT)=|_PASSWORD |-pass |masterauth )[ \t]*/g;
 
 /** @param {string} name */
 const isGenerated = (name) => /\/(?:server\.env|haproxy\.cfg)$/.test(name);
@@ -115,7 +115,7 @@ function withNewPasswords(name, replacements, valid) {
 }
 
 /**
- * Throws if a password that a server, proxy or app needs cannot be replaced. Writes nothing.
+ * Throws if a password that a server, proxy or app needs cannot be replaced. Changes no file.
  * @param {DeploymentFolder} folder
  * @param {Rotation} rotation
  * @returns {Files} the files that change
@@ -131,12 +131,15 @@ function planPasswordFiles(folder, rotation) {
     confPath(server.folder, 'sentinel'),
     `${server.folder}/server.env`
   ]);
-  return Object.fromEntries(
+  const files = Object.fromEntries(
     [...ofServers, 'app.env', 'plain.env', 'operator.env', 'proxy/haproxy.cfg']
       .filter((name) => fs.existsSync(name))
       .map((name) => [name, withNewPasswords(name, replacements, valid)])
       .filter(([name, text]) => text !== readFile(name))
   );
+
+  writeFiles(files, '.', { dryRun: true });
+  return files;
 }
 
 /**
