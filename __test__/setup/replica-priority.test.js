@@ -7,6 +7,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
 const { writeFiles } = require('../../cli/deployment/file-access');
+const { Deployment } = require('../../cli/deployment/servers');
 const { TLS_ABOVE } = require('../../cli/facts/migration-progress');
 const { filesOf } = require('../../cli/setup/files');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
@@ -69,4 +70,11 @@ it('setup --update and move forget keep a deliberate replica-priority 0', async 
   await nodes[0].cli('CONFIG', 'SET', 'replica-priority', 0);
   fs.appendFileSync(confs[0], 'replica-priority 0\n');
   await run(['setup', '--update'], [0, 100, 0]);
+
+  // A replica that fails during a step does not keep the master's state from being recorded.
+  await nodes[1].cli('ACL', 'SETUSER', 'operator', '-config');
+  process.chdir(cwd);
+  const deployment = new Deployment();
+  t.after(() => deployment.close());
+  assert.deepEqual([await deployment.updateFolder(), confs.map(priorityIn)], [undefined, [0, 100, 0]]);
 });

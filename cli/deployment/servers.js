@@ -5,7 +5,7 @@ const { CommandLineError } = require('../terminal/command-line-error');
 const { readFile } = require('./file-access');
 const { DeploymentFolder } = require('./folder');
 const { dial } = require('../connection/dial');
-const { replicationOf } = require('../connection/instance');
+const { replicationOf, tryCall } = require('../connection/instance');
 const { KEY } = require('../facts/migration-progress');
 const { connectToOld } = require('./old-redis');
 
@@ -95,14 +95,16 @@ class Deployment {
 
     const { old, servers } = this.folder;
     const priorities = await Promise.all(
-      results.map(({ instance }) => old && instance?.client.call('config', 'get', 'replica-priority'))
+      results.map(({ instance }) => old && instance && tryCall(instance, 'config', 'get', 'replica-priority'))
     );
+    if (old && !priorities.some(Boolean)) return `${host} does not reply to CONFIG GET`;
+
     const neverPromoted = servers.filter((_, i) => priorities[i]?.[1] === '0');
     const isOldMaster = old !== undefined && toText(old) === toText(master);
     this.folder.record({
       master,
       isTlsOnly: (await setting('tls-replication')) === 'yes',
-      allowsFailover: !isOldMaster || neverPromoted.length < nodes.length,
+      allowsFailover: !isOldMaster || priorities.some((reply) => reply && reply[1] !== '0'),
       neverPromoted,
       isMigrating: isOldMaster || (await client.exists(KEY)) === 1
     });
