@@ -5,11 +5,11 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { startProxy } = require('../../scripts/servers/chaos-proxy');
+const { REQUEST, startBehindProxies } = require('../changes/failover-round');
 const { sentinelsFor } = require('../support/fixtures');
 const { LONG } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
-const { startCommand } = require('../support/start-command');
 const { SOON, at } = require('./command-checks');
 
 describe('redis-native failover, with a delay or a lost pause', () => {
@@ -45,15 +45,10 @@ describe('redis-native failover, with a delay or a lost pause', () => {
       isDemoted ? LONG : {},
       async (t) => {
         const deployment = await sentinelsFor(t, { downAfter: 3000, ...SOON });
-        const proxy = await startProxy({ target: deployment.master });
-        t.after(() => proxy.stop());
-        const env = { ...deployment.env, JAMBONES_REDIS_NAT_MAP: `${at(deployment.master)}=${at(proxy)}` };
-        const { child, shows, ended } = startCommand(['failover', '--yes'], env);
-        await shows(/will be/);
-        await proxy.setMode('swallow');
-        await shows(/has started/);
-        child.kill('SIGSTOP');
-        const promoted = await deployment.waitForMasterChange(deployment.master.port);
+        const { child, ended } = await startBehindProxies(t, deployment, ['failover', '--yes'], (command) => {
+          if (command === REQUEST) child.kill('SIGSTOP');
+        });
+        const promoted = await deployment.waitForMasterChange(deployment.master.port, { timeout: 60_000 });
         await deployment.master.cli('SET', 'lost', 'yes');
         await promoted.cli('SET', 'kept', 'x'.repeat(10_000));
         if (isDemoted) {
@@ -61,7 +56,6 @@ describe('redis-native failover, with a delay or a lost pause', () => {
           await promoted.cli('CONFIG', 'SET', 'repl-diskless-sync-delay', 600);
           await deployment.master.cli('REPLICAOF', promoted.host, promoted.port);
         }
-        await proxy.setMode('pass');
         child.kill('SIGCONT');
         const { code, text } = await ended;
         assert.match(inOneLine(text), /Acknowledged writes may be lost/);
@@ -70,16 +64,12 @@ describe('redis-native failover, with a delay or a lost pause', () => {
     );
 
   it('reports possible loss if the master rejects the pause after the checks', async (t) => {
-    const deployment = await sentinelsFor(t, { downAfter: 3000 });
-    // With --to, the command waits for the Sentinels between the checks and the failover.
-    const { child, shows, ended } = startCommand(
-      ['failover', '--yes', '--to', at(deployment.replicas[0])],
-      deployment.env
-    );
-    await shows(/read the replica-priority/);
-    child.kill('SIGSTOP');
-    await deployment.master.cli('ACL', 'SETUSER', 'default', '-client');
-    child.kill('SIGCONT');
+    const deployment = await sentinelsFor(t, { downAfter: 3000, ...SOON });
+    let denied;
+    const { shows, ended } = await startBehindProxies(t, deployment, ['failover', '--yes'], (command) => {
+      if (command === REQUEST) denied = deployment.master.cli('ACL', 'SETUSER', 'default', '-client');
+      return denied;
+    });
     await shows(/all Sentinels report/);
     // The demotion closes the connections of the old master, maybe this one.
     const allowClient = () => deployment.master.cli('ACL', 'SETUSER', 'default', '+client');

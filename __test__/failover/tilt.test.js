@@ -145,6 +145,7 @@ describe('redis-native failover', { concurrency: 3 }, () => {
 
     const { code, text } = await failover(env, '--yes');
     assert.match(text, /may still happen, without a write pause.* Sentinel 127\.0\.0\.1:\d+ .* Restart/);
+    assert.doesNotMatch(text, /\\n/);
     assert.equal(code, 2);
   });
 });

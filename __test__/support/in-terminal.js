@@ -15,11 +15,11 @@ const quoted = (word) => `'${word.replaceAll("'", "'\\''")}'`;
 /**
  * Runs a shell command in a pseudo-terminal from the Linux version of script(1).
  * @param {string} command
- * @param {{cwd?: string, env?: Record<string, string>, type: string, after: RegExp}} dialogue `type` is typed
- *   when `after` was shown
+ * @param {{cwd?: string, env?: Record<string, string>, type: string, after: RegExp, meanwhile?: () => Promise<void>}} dialogue
+ *   `type` is typed when `after` was shown and `meanwhile` has finished
  * @returns {Promise<{code: number, text: string}>} the exit code and the terminal output
  */
-async function shellInTerminal(command, { cwd, env, type, after }) {
+async function shellInTerminal(command, { cwd, env, type, after, meanwhile }) {
   const child = spawn('script', ['--quiet', '--return', '--command', command, '/dev/null'], {
     cwd,
     env: { ...process.env, TERM: 'xterm', ...env }
@@ -27,10 +27,11 @@ async function shellInTerminal(command, { cwd, env, type, after }) {
   adopt(child);
   let text = '';
   let typed = false;
-  child.stdout.on('data', (chunk) => {
+  child.stdout.on('data', async (chunk) => {
     text += chunk;
     if (typed || !after.test(text)) return;
     typed = true;
+    await meanwhile?.();
     child.stdin.write(type);
   });
   const [code] = await once(child, 'close');

@@ -9,9 +9,11 @@ const { BIN } = require('./run-command');
  * Starts `redis-native`, and gives access to its output while it runs.
  * @param {string[]} args
  * @param {Record<string, string>} env is added to the environment of this process
+ * @param {string} [cwd]
  */
-function startCommand(args, env) {
+function startCommand(args, env, cwd) {
   const child = spawn(process.execPath, [BIN, ...args], {
+    cwd,
     env: { ...process.env, ...env },
     stdio: ['ignore', 'pipe', 'pipe']
   });

@@ -59,13 +59,13 @@ async function dial(options) {
   try {
     // The constructor throws if a Sentinel has reported an invalid address.
     client = new Redis({
+      // Reconnecting would hide the problems that doctor looks for.
+      reconnectDelay: 60_000,
+      reconnectDelayMax: 60_000,
       ...options,
       lazyConnect: true,
       connectTimeout: TIMEOUT_MS,
-      commandDeadline: TIMEOUT_MS,
-      // Reconnecting would hide the problems that doctor looks for.
-      reconnectDelay: 60_000,
-      reconnectDelayMax: 60_000
+      commandDeadline: TIMEOUT_MS
     });
     client.on('error', () => {});
 

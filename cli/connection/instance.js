@@ -8,6 +8,8 @@ const { addressOf, flagsOf, parseInfo, replicasListedIn, roleIn } = require('./r
 
 /** The timeout is short because writes may be paused meanwhile. Callers retry. */
 const REPLY_TIMEOUT_MS = 500;
+/** A server may restart, and a node closes its connections when a Sentinel changes its role. */
+const RECONNECT_DELAYS = { reconnectDelay: 10, reconnectDelayMax: 100 };
 
 /**
  * @typedef {object} Instance
@@ -39,6 +41,12 @@ const call = ({ client, connectMs = 0 }, ...command) =>
  * @returns {Promise<any>}
  */
 const tryCall = (instance, ...command) => call(instance, ...command).catch(() => undefined);
+
+/**
+ * @param {unknown} error of a command
+ * @returns {boolean} whether the server has rejected the command. After any other error, it may have executed it
+ */
+const isErrorReply = (error) => /** @type {Error} */ (error).name === 'ReplyError';
 
 /**
  * @param {Instance} node
@@ -99,9 +107,9 @@ async function demote({ client }, { address }) {
  * @returns {Promise<Instance>}
  */
 async function connect(address, access) {
-  const { client, reach } = await dial({ ...fromText(address), ...access });
+  const { client, reach } = await dial({ ...fromText(address), ...access, ...RECONNECT_DELAYS });
   if (!client) throw new Error(`cannot connect to ${address}: ${reach.message}`);
   return { address, client, connectMs: reach.ms };
 }
 
-module.exports = { call, connect, demote, replicasAt, replicationOf, roleOf, tryCall };
+module.exports = { call, connect, demote, isErrorReply, replicasAt, replicationOf, roleOf, tryCall };

@@ -1,13 +1,22 @@
 'use strict';
 
+const { once } = require('node:events');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Redis } = require('../../lib/client/redis');
 const { CommandLineError } = require('../terminal/command-line-error');
-const { execute, prepare, deferSignals } = require('../failover/run');
-const { describePlan, describeRefusal, createStepLog, questionFor } = require('../failover/messages');
+const { prepare, prepareAgain } = require('../failover/prepare');
+const { execute } = require('../failover/run');
+const {
+  describePlan,
+  describeRefusal,
+  createStepLog,
+  joinSentences,
+  questionFor
+} = require('../failover/messages');
 const { confirmed } = require('../terminal/ask');
 const { coloursFor } = require('../terminal/colours');
 const { say, sayJson, write } = require('../terminal/say');
+const { deferSignals } = require('../terminal/signals');
 const { whileWriting } = require('./test-writer');
 const { exitCode } = require('../checks');
 const { checkPlannedFailover } = require('./failover-findings');
@@ -17,6 +26,7 @@ const { worstFirst } = require('../checks/order');
 
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('../checks/types').FailoverFacts} FailoverFacts */
+/** @typedef {(signal: AbortSignal) => Promise<import('../failover/run').Outcome>} Change */
 
 /** How long the test writer runs before and after the failover. */
 const STEADY_WRITING_MS = 500;
@@ -26,16 +36,18 @@ const QUIT_TIMEOUT_MS = 1000;
 
 /**
  * @param {any} client
- * @param {() => Promise<import('../failover/run').Outcome>} change
+ * @param {Change} change
+ * @param {AbortSignal} signal
+ * @returns {Promise<Partial<FailoverFacts> & Pick<FailoverFacts, 'early' | 'moments'>>}
  */
-async function observe(client, change) {
+async function observe(client, change, signal) {
   await sleep(STEADY_WRITING_MS);
   // `events.once` would reject at the first `error` event.
   const report = new Promise((resolve) => client.once('failover', resolve));
-  const reported = Promise.race([report, sleep(REPORT_TIMEOUT_MS, {}, { ref: false })]);
+  const givenUp = Promise.race([sleep(REPORT_TIMEOUT_MS, {}, { ref: false }), once(signal, 'abort')]);
   try {
-    const outcome = await change();
-    const { early = false, moments = [] } = await reported;
+    const outcome = await change(signal);
+    const { early = false, moments = [] } = await Promise.race([report, givenUp]);
     await sleep(STEADY_WRITING_MS);
     return { ...outcome, early, moments };
   } catch (error) {
@@ -46,7 +58,7 @@ async function observe(client, change) {
 /**
  * @param {Facts} facts
  * @param {any} options of the app
- * @param {() => Promise<import('../failover/run').Outcome>} change
+ * @param {Change} change
  * @returns {Promise<Omit<FailoverFacts, 'way'>>}
  */
 async function measure(facts, options, change) {
@@ -54,12 +66,32 @@ async function measure(facts, options, change) {
   client.on('error', () => {});
   client.on('warning', () => {});
 
+  let summary = ['No failover was started.'];
   try {
     await client.connect();
+    const { signal } = deferSignals();
     const { minReplicas } = facts.nodes.find(({ role }) => role === 'master') ?? {};
-    return { minReplicas, ...(await whileWriting(client, () => observe(client, change))) };
+    const measured = await whileWriting(client, async () => {
+      const observed = await observe(client, change, signal);
+      const { problem, to, notes = [] } = observed;
+      summary = [
+        problem ? `No new master was confirmed: ${problem}` : `${to} has become the master.`,
+        ...notes
+      ];
+      return observed;
+    });
+    return { minReplicas, ...measured };
+  } catch (error) {
+    const { message } = /** @type {Error} */ (error);
+    throw new CommandLineError(
+      joinSentences([
+        ...summary,
+        `The test writes cannot be checked: ${message}`,
+        'Their key expires by itself.'
+      ])
+    );
   } finally {
-    await Promise.race([client.quit(), sleep(QUIT_TIMEOUT_MS)]);
+    await Promise.race([Promise.allSettled([client.quit()]), sleep(QUIT_TIMEOUT_MS)]);
     client.disconnect();
   }
 }
@@ -72,6 +104,12 @@ function show(findings, { json, failover }) {
   const causes = findings.filter(({ consequence }) => !consequence);
   if (json) sayJson(withoutInternalFields({ exitCode: exitCode(findings), findings, failover }));
   else write(linesOf(causes, coloursFor(process.stdout)).join('\n'));
+}
+
+/** @param {Awaited<ReturnType<typeof prepare>>} result */
+function unlessRefused({ problems, prepared }) {
+  if (!prepared) throw new CommandLineError(describeRefusal(problems));
+  return prepared;
 }
 
 /**
@@ -87,15 +125,15 @@ async function run({ facts, options, findings: before }, { yes, json }) {
     throw new CommandLineError('No failover was started. Fix the problems above first.');
   }
 
-  const { problems, prepared } = await prepare({ facts, findings: before, options }, { allowPlain: true });
-  if (!prepared) throw new CommandLineError(describeRefusal(problems));
-
+  const request = { allowPlain: true };
+  let prepared = unlessRefused(await prepare({ facts, findings: before, options }, request));
   try {
     if (!json) for (const line of [describePlan(prepared), ...prepared.denied]) say(line);
     if (!(await confirmed(questionFor('Continue?', { json }), { yes }))) return 1;
+    if (!yes) prepared = unlessRefused(await prepareAgain(prepared, request));
 
-    const signal = deferSignals();
-    const change = () => execute(prepared, { ...createStepLog(json ? undefined : say), signal });
+    /** @type {Change} */
+    const change = (signal) => execute(prepared, { ...createStepLog(json ? undefined : say), signal });
     const measured = await measure(facts, options, change);
 
     const failover = { way: prepared.mode, ...measured };

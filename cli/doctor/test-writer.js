@@ -32,8 +32,8 @@ async function whileWriting(client, action) {
 
   // The first write creates the list, so that it can get its expiry.
   write();
-  await writes[0];
-  await client.expire(key, EXPIRY_SECONDS);
+  const [{ code }, hasExpiry] = await Promise.all([writes[0], client.expire(key, EXPIRY_SECONDS)]);
+  if (!hasExpiry) throw new Error(`the first one was not stored (${code || 'lost'})`);
 
   const timer = setInterval(write, INTERVAL_MS);
   const result = await action().finally(() => clearInterval(timer));

@@ -8,8 +8,10 @@ const { runChecks } = require('../checks');
 const { confirmed } = require('../terminal/ask');
 const { startProgress } = require('../terminal/progress');
 const { say, sayJson } = require('../terminal/say');
+const { deferSignals } = require('../terminal/signals');
+const { prepare, prepareAgain } = require('./prepare');
 const { restorePriorities } = require('./replica-priority');
-const { execute, prepare, deferSignals } = require('./run');
+const { execute } = require('./run');
 const { describePlan, describeRefusal, createStepLog, questionFor } = require('./messages');
 
 const USAGE = `usage: redis-native failover [options]
@@ -40,7 +42,7 @@ const OPTIONS = /** @type {const} */ ({
   'put-back': { type: 'boolean' }
 });
 
-/** @typedef {import('./run').Prepared} Prepared */
+/** @typedef {import('./prepare').Prepared} Prepared */
 /** @typedef {{to?: string, 'dry-run'?: boolean, json?: boolean, yes?: boolean}} Flags */
 
 /**
@@ -50,13 +52,14 @@ const OPTIONS = /** @type {const} */ ({
  */
 async function change(prepared, { to, json }) {
   const { steps, log } = createStepLog(json ? undefined : say);
-  const signal = deferSignals();
+  const { signal } = deferSignals();
   try {
     const { from, to: master, waited, notes } = await execute(prepared, { to, log, signal });
     const exitCode = notes.length > 0 ? 1 : 0;
     const pause = waited === undefined ? '' : ` Writes were paused for ${(waited / 1000).toFixed(1)} s.`;
+    const roles = `${master} is the master${exitCode === 0 ? `, and ${from} a replica` : ''}.`;
     if (json) sayJson({ exitCode, from, to: master, waited, notes, steps });
-    else for (const line of [`${master} is the master, and ${from} a replica.${pause}`, ...notes]) say(line);
+    else for (const line of [roles + pause, ...notes]) say(line);
     return exitCode;
   } catch (error) {
     const { message } = /** @type {Error} */ (error);
@@ -91,7 +94,7 @@ async function run(typed, positionals) {
   const { facts, options } = await collect(process.env, progress.tell).finally(progress.end);
   const flags = { ...typed, to: requested && nodeAt(requested, facts.nodes) };
   const findings = runChecks(facts, { to: flags.to });
-  const { problems, prepared } = await prepare({ facts, findings, options }, flags);
+  let { problems, prepared } = await prepare({ facts, findings, options }, flags);
 
   if (!prepared) return refuse(problems, flags);
   try {
@@ -104,9 +107,12 @@ async function run(typed, positionals) {
     }
 
     if (!flags.json) say(text);
-    return (await confirmed(questionFor('Go on?', flags), flags)) ? await change(prepared, flags) : 2;
+    if (!(await confirmed(questionFor('Go on?', flags), flags))) return 2;
+
+    if (!flags.yes) ({ problems, prepared } = await prepareAgain(prepared, flags));
+    return prepared ? await change(prepared, flags) : refuse(problems, flags);
   } finally {
-    prepared.topology.close();
+    prepared?.topology.close();
   }
 }
 

@@ -10,7 +10,7 @@ const UNPAUSED_FAILOVER_COST =
   'ioredis, node-redis and others lose what they write to the old master until they learn of the failover, ' +
   'which takes ioredis eight seconds or more';
 
-/** @type {Record<import('./run').Mode, string>} */
+/** @type {Record<import('./prepare').Mode, string>} */
 const CONSEQUENCES = {
   held: 'The writes of all clients are paused for one or two seconds, and no acknowledged write is lost.',
   coordinated: 'Valkey pauses the writes of all clients, and no acknowledged write is lost.',
@@ -18,7 +18,7 @@ const CONSEQUENCES = {
 };
 
 /**
- * @param {import('./run').Prepared} prepared
+ * @param {import('./prepare').Prepared} prepared
  * @param {string} [to] the requested replica
  */
 function describePlan({ plan, mode }, to) {
@@ -61,6 +61,21 @@ function describeRefusal(problems) {
 }
 
 /**
+ * @param {string[]} masters the same address from each Sentinel that has replied
+ * @param {import('./topology').Topology} topology
+ */
+function describeAgreement(masters, { sentinels }) {
+  const count = masters.length === sentinels.length ? 'all' : `${masters.length} of ${sentinels.length}`;
+  return `${count} Sentinels report ${masters[0]}`;
+}
+
+/** @param {string} cause */
+const describeLoss = (cause) => `Acknowledged writes may be lost: ${cause}.`;
+
+/** @param {string[]} sentences with or without their full stops */
+const joinSentences = (sentences) => sentences.reduce((text, next) => `${text.replace(/\.$/, '')}. ${next}`);
+
+/**
  * Records the steps of a failover with their times, and shows them as they happen.
  * @param {(text: string, prefix: string) => void} [show]
  */
@@ -80,7 +95,10 @@ module.exports = {
   INTERRUPTED,
   UNPAUSED_FAILOVER_COST,
   createStepLog,
+  describeAgreement,
+  describeLoss,
   describePlan,
   describeRefusal,
+  joinSentences,
   questionFor
 };

@@ -1,11 +1,14 @@
 'use strict';
 
-const { call, tryCall } = require('../connection/instance');
+const { call, isErrorReply, tryCall } = require('../connection/instance');
+const { until } = require('../shared/until');
 
 /** How long writes stay paused if this process dies. It allows for a late renewal on a busy machine. */
 const PAUSE_MS = 3000;
 /** Well below down-after-milliseconds, which is assumed to be at least a second. */
 const RENEWAL_INTERVAL_MS = 250;
+/** How long the first and the last command of a pause are repeated if they get no reply. */
+const CONFIRMATION_TIMEOUT_MS = 1000;
 
 /** Matches the line of CLIENT LIST for a Sentinel's command connection that is blocked. */
 const BLOCKED_SENTINEL = /^id=(\d+) .* name=sentinel-\S+-cmd .* flags=\S*b/;
@@ -31,40 +34,48 @@ class Pause {
     this.#node = node;
   }
 
-  /** @returns {Promise<boolean>} whether the node has confirmed the pause */
-  begin() {
-    clearInterval(this.#renewal);
+  /** Sets `failure` unless the node confirms the pause. */
+  async begin() {
+    this.#stopRenewing();
     this.#startedAt = performance.now();
     this.#expiresAt = Infinity;
     this.#renewal = setInterval(async () => {
       await this.#renew();
       await this.#unblockSentinels();
     }, RENEWAL_INTERVAL_MS);
-    return this.#renew();
+
+    const hasReplied = await until(() => this.#renew(), CONFIRMATION_TIMEOUT_MS);
+    if (!hasReplied) this.failure ??= `${this.#node.address} did not confirm CLIENT PAUSE`;
   }
 
+  /** @returns {Promise<boolean>} false if the node has not confirmed the end. The pause then expires */
   async end() {
+    if (!this.#renewal) return true;
+    this.#stopRenewing();
+    return Boolean(await until(() => tryCall(this.#node, 'client', 'unpause'), CONFIRMATION_TIMEOUT_MS));
+  }
+
+  #stopRenewing() {
     if (!this.#renewal) return;
     clearInterval(this.#renewal);
     this.#renewal = undefined;
     this.durationMs += performance.now() - this.#startedAt;
     this.#checkExpiry();
-    // If this command fails, the pause expires.
-    await tryCall(this.#node, 'client', 'unpause');
   }
 
-  /** @returns {Promise<boolean>} whether the node has confirmed the pause */
+  /** @returns {Promise<boolean>} whether the node has replied */
   async #renew() {
-    this.#checkExpiry();
+    // The node executes the command at some time between the request and the reply.
+    const sentAt = performance.now();
     try {
       await call(this.#node, 'client', 'pause', String(PAUSE_MS), 'write');
-      this.#expiresAt = performance.now() + PAUSE_MS;
-      return true;
+      this.#checkExpiry();
+      this.#expiresAt = sentAt + PAUSE_MS;
     } catch (error) {
-      const { name, message } = /** @type {Error} */ (error);
-      if (name === 'ReplyError') this.failure ??= `${this.#node.address} rejected CLIENT PAUSE: ${message}`;
-      return false;
+      if (!isErrorReply(error)) return false;
+      this.failure ??= `${this.#node.address} rejected CLIENT PAUSE: ${/** @type {Error} */ (error).message}`;
     }
+    return true;
   }
 
   #checkExpiry() {

@@ -8,8 +8,9 @@ const { json } = require('node:stream/consumers');
 const { readConfiguration } = require('../connection/configuration');
 const { toObject } = require('../connection/replies');
 const { nodeAccess } = require('../connection/dial');
-const { connect, replicasAt, tryCall } = require('../connection/instance');
+const { connect, isErrorReply, replicasAt, tryCall } = require('../connection/instance');
 const { until } = require('../shared/until');
+const { deferSignals } = require('../terminal/signals');
 const { possibleLeaders } = require('./leader');
 const { INTERRUPTED } = require('./messages');
 
@@ -52,14 +53,24 @@ function changesFor(current, to, isPreferred) {
 }
 
 /**
+ * @param {Instance} sentinel
+ * @param {string} name the master's name
+ * @param {string} to
+ * @returns {Promise<boolean>} whether that replica is the Sentinel's only first choice
+ */
+async function prefers(sentinel, name, to) {
+  const [first, second] = await replicasAt(sentinel, name);
+  return first?.address === to && first.priority !== second?.priority;
+}
+
+/**
  * @param {Topology} topology
  * @param {string} to
  * @returns {Promise<Instance | undefined>} a possible leader that would select that replica
  */
 async function sentinelPreferring({ sentinels, name }, to) {
   for (const sentinel of await possibleLeaders(sentinels)) {
-    const [first, second] = await replicasAt(sentinel, name);
-    if (first?.address === to && first.priority !== second?.priority) return sentinel;
+    if (await prefers(sentinel, name, to)) return sentinel;
   }
   return undefined;
 }
@@ -95,8 +106,8 @@ async function restorePriority(address, priority, options) {
   try {
     await setPriority(node, priority);
     // When a node's role changes, a Sentinel makes it save its configuration, which contains the priority.
-    await tryCall(node, 'config', 'rewrite');
-    return true;
+    // An error reply means that the node has no file that it can write.
+    return await node.client.call('config', 'rewrite').then(() => true, isErrorReply);
   } finally {
     node.client.disconnect();
   }
@@ -107,6 +118,8 @@ async function restorePriority(address, priority, options) {
  * @returns {Promise<number>} the exit code
  */
 async function restorePriorities() {
+  // A service manager sends its signal to this process too.
+  deferSignals();
   const priorities = /** @type {Array<[string, number]>} */ (await json(process.stdin));
   const { options } = readConfiguration(process.env);
 
@@ -171,4 +184,4 @@ async function withPreferredReplica(topology, { to, signal, log, notes }, action
   }
 }
 
-module.exports = { withPreferredReplica, restorePriorities };
+module.exports = { prefers, withPreferredReplica, restorePriorities };

@@ -1,13 +1,16 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { demote, roleOf } = require('../connection/instance');
+const { demote, roleOf, tryCall } = require('../connection/instance');
 const { until } = require('../shared/until');
 const { cancelIfInTilt } = require('./leader');
+const { describeLoss } = require('./messages');
+const { positionOf, selectedReplica, waitForPromotion } = require('./promotion');
 
 /** @typedef {import('./topology').Topology} Topology */
 /** @typedef {import('../connection/instance').Instance} Instance */
 /** @typedef {import('./pause').Pause} Pause */
+/** @typedef {import('./promotion').Promotion} Promotion */
 
 const POLL_INTERVAL_MS = 50;
 /** Commands from a Sentinel that has died may still arrive for this long. */
@@ -15,28 +18,55 @@ const LATE_COMMANDS_MS = 1000;
 const CATCH_UP_TIMEOUT_MS = 2000;
 
 /**
- * A Sentinel that was hung has announced the promotion after the rollback. An announcement cannot be
- * withdrawn, so the replica is promoted again.
+ * @param {string[]} notes
+ * @param {string} cause is added only once
+ * @returns {undefined}
+ */
+function noteLoss(notes, cause) {
+  if (!notes.includes(describeLoss(cause))) notes.push(describeLoss(cause));
+}
+
+/**
+ * Completes a failover that a Sentinel has announced, because an announcement cannot be withdrawn. If that Sentinel
+ * was hung, the promotion may have been undone meanwhile, and is repeated.
  * @param {Topology} topology
  * @param {Instance} selected
- * @param {Pause} pause
+ * @param {{pause: Pause, extraMs: number}} context
+ * @returns {Promise<Promotion | undefined>} undefined unless the node confirms that it is a master
  */
-async function promoteAgain({ master }, selected, pause) {
+async function completeFailover({ master }, selected, { pause, extraMs }) {
+  const { role } = await roleOf(selected);
+  if (!role) return undefined;
+
   await pause.begin();
-  const { offset } = await roleOf(master);
-  await until(async () => (await roleOf(selected)).offset >= offset, CATCH_UP_TIMEOUT_MS);
-  await selected.client.call('replicaof', 'no', 'one');
+  const paused = await positionOf(master);
+  if (role === 'slave') {
+    await until(async () => (await roleOf(selected)).offset >= paused.offset, CATCH_UP_TIMEOUT_MS);
+    if (
+      !(await until(() => tryCall(selected, 'replicaof', 'no', 'one'), CATCH_UP_TIMEOUT_MS, POLL_INTERVAL_MS))
+    )
+      return undefined;
+    // The demotion was saved, so the node would be a replica again after a restart.
+    await tryCall(selected, 'config', 'rewrite');
+  }
+
+  const loss = await waitForPromotion(selected, paused, extraMs).catch(({ message }) => message);
+  return { promoted: selected, offset: paused.offset, loss };
 }
 
 /**
  * @param {Topology} topology
- * @returns {Promise<Instance | undefined>} the replica that the leader has selected, if any
+ * @param {Instance} selected which is a master
+ * @param {string[]} notes
  */
-async function selectedReplica(topology) {
-  const { events, replicas } = topology;
-  if (!events.selected) return undefined;
-  // A Sentinel's data is up to ten seconds old, so it may select a replica that the plan has excluded.
-  return replicas.find(({ address }) => address === events.selected) ?? topology.connectNode(events.selected);
+async function undoPromotion({ master }, selected, notes) {
+  // If the old master is down, the promotion is needed.
+  if ((await roleOf(master)).role !== 'master') return;
+
+  // Clients of this package write to a promoted node before it is announced.
+  noteLoss(notes, `${selected.address} was a second master for some time`);
+  // The caller repeats this while the node is a master.
+  await demote(selected, master).catch(() => {});
 }
 
 /**
@@ -50,28 +80,37 @@ async function selectedReplica(topology) {
  * @param {number} context.timeoutMs the Sentinels' failover-timeout
  * @param {AbortSignal} context.signal
  * @param {(step: string) => void} context.log
- * @returns {Promise<{promoted: Instance, loss?: string} | undefined>} set if a replica has become the master after all
+ * @param {string[]} context.notes receives what the operator has to know
+ * @param {number} context.extraMs by which timeouts are extended for distant servers
+ * @returns {Promise<Promotion | undefined>} set if a replica has become the master after all
  */
-async function rollBack(topology, { leader, selected, pause, timeoutMs, signal, log }) {
+async function rollBack(topology, { leader, selected, pause, timeoutMs, signal, log, notes, extraMs }) {
   const { master } = topology;
   const start = performance.now();
   let lastCommandsAt = start + LATE_COMMANDS_MS;
   let isResumed = false;
 
   for (;;) {
-    if (selected) {
-      const isPromoted = (await roleOf(selected)).role === 'master';
-      if ((await topology.reportedMasters()).includes(selected.address)) {
-        if (!isPromoted) await promoteAgain(topology, selected, pause);
-        const loss = `${selected.address} was promoted after the write pause had ended`;
-        return { promoted: selected, loss: isPromoted && isResumed ? loss : undefined };
-      }
-      // If the old master is down, the promotion is needed.
-      if (isPromoted && (await roleOf(master)).role === 'master') await demote(selected, master);
+    // This is read first, so that the rest of the last round sees everything that the failover has done.
+    const hasEnded = performance.now() > lastCommandsAt && !(await topology.isFailoverInProgress());
+    if (isResumed) {
+      selected ??= await selectedReplica(topology, leader).catch(() =>
+        noteLoss(notes, 'the Sentinels have selected a replica that this command cannot reach')
+      );
+    }
+    const isPromoted = selected && (await roleOf(selected)).role === 'master';
+    const isAnnounced = selected && (await topology.reportedMasters()).includes(selected.address);
+
+    if (selected && isAnnounced) {
+      const promotion = await completeFailover(topology, selected, { pause, extraMs });
+      if (promotion) return promotion;
+    } else if (selected && isPromoted) {
+      await undoPromotion(topology, selected, notes);
     }
 
-    await pause.end();
-    if (!isResumed) log(`${master.address} stays the master and accepts writes`);
+    const isUnpaused = await pause.end();
+    if (!isResumed)
+      log(`the write pause at ${master.address} ${isUnpaused ? 'has ended' : 'ends within three seconds'}`);
     isResumed = true;
 
     if (await cancelIfInTilt(topology, leader)) {
@@ -79,13 +118,14 @@ async function rollBack(topology, { leader, selected, pause, timeoutMs, signal, 
       lastCommandsAt = performance.now() + LATE_COMMANDS_MS;
     }
 
-    if (signal.aborted || performance.now() - start > timeoutMs) return undefined;
-    const hasEnded = performance.now() > lastCommandsAt && !(await topology.isFailoverInProgress());
-    const lateChoice = selected ? undefined : await selectedReplica(topology).catch(() => undefined);
-    if (hasEnded && !lateChoice) return undefined;
-    selected ??= lateChoice;
+    const isSettled = hasEnded && !isPromoted && !isAnnounced;
+    if (isSettled || signal.aborted || performance.now() - start > timeoutMs) {
+      if (isAnnounced)
+        noteLoss(notes, `the announced master ${selected?.address} has not confirmed its role`);
+      return undefined;
+    }
     await sleep(POLL_INTERVAL_MS);
   }
 }
 
-module.exports = { rollBack, selectedReplica };
+module.exports = { rollBack };

@@ -1,23 +1,25 @@
 'use strict';
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { demote, replicationOf, roleOf } = require('../connection/instance');
+const { demote, isErrorReply, replicationOf, roleOf } = require('../connection/instance');
 const { until } = require('../shared/until');
+const { describeAgreement } = require('./messages');
 const { Pause } = require('./pause');
 const { laggingReplicas } = require('./preflight');
-const { rollBack, selectedReplica } = require('./rollback');
+const { positionOf, selectedReplica, showsWrites, waitForPromotion } = require('./promotion');
+const { rollBack } = require('./rollback');
 
 /** @typedef {import('./topology').Topology} Topology */
 /** @typedef {import('../connection/instance').Instance} Instance */
 
 /** A Sentinel starts the failover at the next tick of its timer, which fires every 100 ms. */
+const SENTINEL_TICK_MS = 100;
 const SELECTION_TIMEOUT_MS = 2000;
 /**
  * Clients of this package hold their writes once a Sentinel starts to select a replica. If the pause began
  * earlier, they would consider the master hung. The promotion follows about 150 ms later.
  */
 const PAUSE_DELAY_MS = 15;
-const PROMOTION_TIMEOUT_MS = 1500;
 /**
  * The promoted node closes its connections. The leading Sentinel reconnects within a second, reads the
  * node's role once a second, and then notifies the other Sentinels. A busy machine needs longer.
@@ -33,73 +35,47 @@ const DEMOTION_RETRY_MS = 50;
 /** Timeouts for distant servers are extended by this many round trips: TLS handshake, AUTH and a command. */
 const EXTRA_ROUND_TRIPS = 8;
 
-/** The promoted node lacks writes that the old master has acknowledged. */
-class MissingWritesError extends Error {}
+/**
+ * @typedef {object} Context
+ * @property {Instance} leader the Sentinel that gets SENTINEL FAILOVER
+ * @property {string} [to] the address of the requested replica
+ * @property {(step: string) => void} log
+ * @property {string[]} notes receives what the operator still has to do or know
+ * @property {AbortSignal} signal cancels waiting, but never a failover that has started
+ */
+
+/**
+ * Sends SENTINEL FAILOVER. The leader may execute it although its reply is late or lost, so nothing waits for the reply.
+ * @param {Topology} topology
+ * @param {Context} context
+ * @returns {AbortSignal} aborted with the error reply if the leader refuses
+ */
+function requestFailover({ name }, { leader, log }) {
+  const refusal = new AbortController();
+  leader.client.call('sentinel', 'failover', name).then(
+    () => log(`${leader.address} has started the failover`),
+    (/** @type {Error} */ error) => {
+      if (isErrorReply(error)) refusal.abort(error);
+      else log(`${leader.address} has not replied, but may have started the failover`);
+    }
+  );
+  return refusal.signal;
+}
 
 /**
  * @param {Topology} topology
- * @returns {Promise<Instance>} the replica that the Sentinel will promote
+ * @param {Instance} leader
+ * @param {AbortSignal} refusal
+ * @param {number} extraMs
+ * @returns {Promise<Instance>} the replica that the leader will promote
  */
-async function waitForSelection(topology) {
+async function waitForSelection(topology, leader, refusal, extraMs) {
   const { events } = topology;
-  await until(() => events.selected ?? events.aborted, SELECTION_TIMEOUT_MS);
-  const selected = await selectedReplica(topology);
+  await until(() => events.selected ?? events.aborted ?? refusal.aborted, SELECTION_TIMEOUT_MS + extraMs);
+  refusal.throwIfAborted();
+  const selected = await selectedReplica(topology, leader);
   if (!selected) throw new Error(`the Sentinels selected no replica: ${events.aborted ?? 'timeout'}`);
   return selected;
-}
-
-/**
- * The end of a master's data.
- * @typedef {object} Position
- * @property {string} [id] its replication id
- * @property {number} offset NaN if it does not reply, or if a Sentinel has already demoted it
- */
-
-/**
- * @param {Instance} master
- * @returns {Promise<Position>}
- */
-async function positionOf(master) {
-  const [{ role, offset }, { master_replid: id }] = await Promise.all([
-    roleOf(master),
-    replicationOf(master)
-  ]);
-  return role === 'master' ? { id, offset } : { offset: Number.NaN };
-}
-
-/**
- * @param {Instance} selected
- * @param {Position} paused of the old master when its writes were paused
- * @param {number} extraMs
- * @returns {Promise<string | undefined>} which writes are lost, if the pause came too late
- */
-async function waitForPromotion(selected, paused, extraMs) {
-  const { address } = selected;
-  const promoted = await until(async () => {
-    const state = await roleOf(selected);
-    return state.role === 'master' ? state : undefined;
-  }, PROMOTION_TIMEOUT_MS + extraMs);
-  if (!promoted) throw new Error(`${address} was selected, but has not become the master`);
-
-  const history = await until(async () => {
-    const replication = await replicationOf(selected);
-    return replication.second_repl_offset ? replication : undefined;
-  }, PROMOTION_TIMEOUT_MS);
-  if (history && paused.id && history.master_replid2 !== paused.id)
-    throw new MissingWritesError(`${address} was promoted with the data of another master`);
-
-  // The promoted node's current offset includes its own writes. So compare second_repl_offset, the first byte
-  // after the data of the old master.
-  const missingBytes = paused.offset - (Number(history?.second_repl_offset) - 1);
-  if (missingBytes <= 0) return undefined;
-
-  const loss = Number.isNaN(missingBytes)
-    ? `it is not known whether ${address} has all writes`
-    : `${address} was promoted without the last ${missingBytes} bytes of the master`;
-  // The node may already have accepted more new writes than it lacks. A rollback would then lose more, so the
-  // promotion stays.
-  if (promoted.offset >= paused.offset) return loss;
-  throw new MissingWritesError(loss);
 }
 
 /**
@@ -109,14 +85,15 @@ async function waitForPromotion(selected, paused, extraMs) {
  * @param {Instance} selected
  * @param {number} minReplicas the value of min-replicas-to-write
  * @param {number} extraMs
+ * @returns {Promise<string[]>} the Sentinels' replies
  */
 async function waitForAgreement(topology, selected, minReplicas, extraMs) {
   const areAllSelected = (/** @type {string[]} */ masters) =>
     masters.length > 0 && masters.every((address) => address === selected.address);
-  const agreed = await until(
-    async () => areAllSelected(await topology.reportedMasters()),
-    AGREEMENT_TIMEOUT_MS + extraMs
-  );
+  const agreed = await until(async () => {
+    const masters = await topology.reportedMasters();
+    return areAllSelected(masters) ? masters : undefined;
+  }, AGREEMENT_TIMEOUT_MS + extraMs);
   if (!agreed) throw new Error(`the Sentinels do not confirm that ${selected.address} is the master`);
 
   // Wait until the new master has enough replicas and SENTINEL MASTER lists it. A timeout here loses no write:
@@ -127,13 +104,14 @@ async function waitForAgreement(topology, selected, minReplicas, extraMs) {
       await replicationOf(selected);
     return Number(goodReplicas) >= minReplicas && areAllSelected(await topology.listedMasters());
   }, COMPLETION_TIMEOUT_MS + extraMs);
+  return agreed;
 }
 
 /**
  * Makes the old master a replica. If it is down, the Sentinels do so when it returns.
  * @param {Instance} master
  * @param {Instance} successor
- * @returns {Promise<string | undefined>} why it is running and still accepts writes
+ * @returns {Promise<string | undefined>} why it may still accept writes
  */
 async function demoteOldMaster(master, successor) {
   const start = performance.now();
@@ -145,7 +123,8 @@ async function demoteOldMaster(master, successor) {
       const { role } = await roleOf(master);
       const elapsed = performance.now() - start;
       if (role === 'slave') return undefined;
-      if (role === undefined && elapsed > UNREACHABLE_TIMEOUT_MS) return undefined;
+      if (role === undefined && elapsed > UNREACHABLE_TIMEOUT_MS)
+        return `${master.address} does not reply, and may still be a master`;
       if (elapsed > DEMOTION_TIMEOUT_MS) {
         const { message, previousErrors } = /** @type {any} */ (error);
         return `${master.address} is still a master: ${previousErrors?.[0]?.message ?? message}`;
@@ -156,12 +135,62 @@ async function demoteOldMaster(master, successor) {
 }
 
 /**
- * @typedef {object} Context
- * @property {Instance} leader the Sentinel that gets SENTINEL FAILOVER
- * @property {string} [to] the address of the requested replica
- * @property {(step: string) => void} log
- * @property {AbortSignal} signal cancels waiting, but never a failover that has started
+ * Pauses the master's writes, and lets the Sentinels promote a replica.
+ * @param {Topology} topology
+ * @param {import('./preflight').Plan} plan
+ * @param {Pause} pause
+ * @param {Context} context
+ * @returns {Promise<import('./promotion').Promotion>} rejects if no new master is confirmed
  */
+async function promote(topology, plan, pause, context) {
+  const { leader, to, log } = context;
+  const { minReplicas, failoverTimeout, distantRttMs } = plan;
+  const extraMs = EXTRA_ROUND_TRIPS * distantRttMs;
+  const { master, events } = topology;
+  const pauseWrites = async () => {
+    await pause.begin();
+    log(pause.failure ?? `writes are paused at ${master.address}`);
+    return positionOf(master);
+  };
+
+  // With long round trips, a later pause could come after the promotion. So pause before the request.
+  let paused;
+  if (distantRttMs > 0) {
+    paused = await pauseWrites();
+    const problem = pause.failure ?? (await laggingReplicas(topology, plan, to))[0];
+    if (problem) throw new Error(problem);
+  }
+
+  const refusal = requestFailover(topology, context);
+  if (!paused) {
+    // The pause must precede the promotion even if the event is lost.
+    await until(() => events.isSelecting, SENTINEL_TICK_MS);
+    await sleep(PAUSE_DELAY_MS);
+    refusal.throwIfAborted();
+    paused = await pauseWrites();
+  }
+
+  let selected;
+  try {
+    selected = await waitForSelection(topology, leader, refusal, distantRttMs);
+    const loss = (await waitForPromotion(selected, paused, extraMs)) ?? pause.failure;
+    log(loss ?? `${selected.address} is master, and has all writes`);
+    log(describeAgreement(await waitForAgreement(topology, selected, minReplicas, extraMs), topology));
+    return { promoted: selected, loss, offset: paused.offset };
+  } catch (error) {
+    refusal.throwIfAborted();
+    log(/** @type {Error} */ (error).message);
+    const late = await rollBack(topology, {
+      ...context,
+      selected,
+      pause,
+      extraMs,
+      timeoutMs: failoverTimeout
+    });
+    if (!late) throw error;
+    return late;
+  }
+}
 
 /**
  * Promotes a replica while the master's writes are paused, so that no client loses a write.
@@ -170,72 +199,26 @@ async function demoteOldMaster(master, successor) {
  * @param {Context} context
  * @returns {Promise<{to: string, waited: number, loss?: string}>} rejects if no new master is confirmed
  */
-async function switchOver(topology, plan, { leader, to, log, signal }) {
-  const { minReplicas, failoverTimeout, distantRttMs } = plan;
-  const extraMs = EXTRA_ROUND_TRIPS * distantRttMs;
-  const isDistant = distantRttMs > 0;
-  const { master, events } = topology;
+async function switchOver(topology, plan, context) {
+  const { master } = topology;
   const pause = new Pause(master);
-  /** @type {Instance | undefined} */
-  let selected;
-  let loss;
-  /** @type {Position} */
-  let paused = { offset: Number.NaN };
-  let isRequested = false;
-
   try {
-    // With long round trips, a later pause could come after the promotion. So pause before the request.
-    if (isDistant) {
-      if (!(await pause.begin()))
-        throw new Error(pause.failure ?? `${master.address} did not confirm CLIENT PAUSE`);
-      log(`writes are paused at ${master.address}`);
-      paused = await positionOf(master);
-      const [lag] = await laggingReplicas(topology, plan, to);
-      if (lag) throw new Error(lag);
-    }
+    const { promoted, loss, offset } = await promote(topology, plan, pause, context);
+    // ROLE is sent first, so it has the last offset before the demotion.
+    const [last, notDemoted] = await Promise.all([roleOf(master), demoteOldMaster(master, promoted)]);
+    await pause.end();
+    context.log(notDemoted ?? `${master.address} is a replica; all clients go to ${promoted.address}`);
 
-    isRequested = true;
-    await leader.client.call('sentinel', 'failover', topology.name);
-    log(`${leader.address} has started the failover`);
-    if (!isDistant) {
-      await until(() => events.isSelecting || events.aborted, SELECTION_TIMEOUT_MS);
-      await sleep(PAUSE_DELAY_MS);
-      await pause.begin();
-      log(pause.failure ?? `writes are paused at ${master.address}`);
-      paused = await positionOf(master);
-    }
-
-    selected = await waitForSelection(topology);
-    loss = await waitForPromotion(selected, paused, extraMs);
-    log(loss ?? `${selected.address} is master, and has all writes`);
-    await waitForAgreement(topology, selected, minReplicas, extraMs);
-    log(`all Sentinels report ${selected.address}`);
-  } catch (error) {
-    const { name, message } = /** @type {Error} */ (error);
-    // Without a reply, the leader may still execute the request. An error reply means that it has refused.
-    if (!isRequested || name === 'ReplyError') {
-      await pause.end();
-      throw error;
-    }
-
-    log(message);
-    const late = await rollBack(topology, {
-      leader,
-      selected,
-      pause,
-      timeoutMs: failoverTimeout,
-      log,
-      signal
-    });
-    if (!late) throw error;
-    selected = late.promoted;
-    loss = error instanceof MissingWritesError ? message : (loss ?? late.loss);
+    const hasWritten = last.role === 'master' && showsWrites(last.offset - offset, pause.durationMs);
+    const unpaused = hasWritten ? `${master.address} accepted writes after the pause had begun` : undefined;
+    return {
+      to: promoted.address,
+      waited: pause.durationMs,
+      loss: loss ?? notDemoted ?? pause.failure ?? unpaused
+    };
+  } finally {
+    await pause.end();
   }
-
-  const notDemoted = await demoteOldMaster(master, selected);
-  await pause.end();
-  log(notDemoted ?? `${master.address} is a replica; all clients go to ${selected.address}`);
-  return { to: selected.address, waited: pause.durationMs, loss: loss ?? notDemoted ?? pause.failure };
 }
 
 module.exports = { switchOver };

@@ -19,6 +19,8 @@ const INFO_PERIOD_MS = 10_000;
 const BEST_AGE_MIN_MS = 700;
 const BEST_AGE_MAX_MS = 800;
 const MAX_WAIT_MS = 10_100;
+/** The time that is left for the last checks. */
+const LEAD_TIME_MS = 500;
 const POLL_INTERVAL_MS = 100;
 
 /**
@@ -50,12 +52,12 @@ function timeUntilBestStart(ages) {
 }
 
 /**
- * Waits for the best start time, for ten seconds at most.
+ * Waits until shortly before the best start time, for ten seconds at most.
  * @param {{name: string, sentinels: Instance[]}} group the master's name, and the Sentinels to choose from
  * @param {{log: (step: string) => void, signal: AbortSignal}} context
- * @returns {Promise<Instance>} the Sentinel that should lead the failover
+ * @returns {Promise<{leader: Instance, remainingMs: number}>} which Sentinel should start the failover, and when
  */
-async function waitForBestStart({ name, sentinels }, { log, signal }) {
+async function approachBestStart({ name, sentinels }, { log, signal }) {
   const deadline = performance.now() + MAX_WAIT_MS;
   let isLogged = false;
   for (;;) {
@@ -70,13 +72,14 @@ async function waitForBestStart({ name, sentinels }, { log, signal }) {
     const [{ sentinel, ms }] = waits.sort((a, b) => a.ms - b.ms);
 
     if (signal.aborted) throw new Error(INTERRUPTED);
-    if (ms === 0 || performance.now() + ms > deadline) return sentinel;
+    if (performance.now() + ms > deadline) return { leader: sentinel, remainingMs: 0 };
+    if (ms <= LEAD_TIME_MS) return { leader: sentinel, remainingMs: ms };
 
     if (!isLogged)
       log(`the failover starts in ${(ms / 1000).toFixed(1)} s, when the write pause is shortest`);
     isLogged = true;
-    await sleep(Math.min(ms, POLL_INTERVAL_MS));
+    await sleep(POLL_INTERVAL_MS);
   }
 }
 
-module.exports = { timeUntilBestStart, waitForBestStart };
+module.exports = { timeUntilBestStart, approachBestStart };

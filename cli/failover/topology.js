@@ -15,6 +15,9 @@ const { addressOf, toObject } = require('../connection/replies');
  * @property {string} [aborted] why the failover was aborted
  */
 
+/** @param {string} [flags] of a master, as a Sentinel lists them */
+const showsFailover = (flags = '') => flags.split(',').includes('failover_in_progress');
+
 /** The connections to one master, its replicas and its Sentinels. They are opened before the failover starts. */
 class Topology {
   /** @type {SentinelEvents} */
@@ -91,15 +94,23 @@ class Topology {
     return replies.map(toObject).map(addressOf);
   }
 
-  /** @returns {Promise<boolean>} true also if a Sentinel hangs, because it may continue when it recovers */
-  async isFailoverInProgress() {
-    const allFlags = await this.#masterFlags();
-    return allFlags.some((flags) => !flags || flags.split(',').includes('failover_in_progress'));
+  /** @returns {Promise<boolean>} whether a Sentinel says that it leads a failover */
+  async reportsFailover() {
+    return (await this.#masterFlags()).some(showsFailover);
   }
 
-  /** @returns {Promise<boolean>} whether the failover has ended and each Sentinel is connected to the master */
-  async isStable() {
-    return (await this.#masterFlags()).every((flags) => flags === 'master');
+  /** @returns {Promise<boolean>} true also if a Sentinel hangs, because it may continue when it recovers */
+  async isFailoverInProgress() {
+    return (await this.#masterFlags()).some((flags) => !flags || showsFailover(flags));
+  }
+
+  /**
+   * @param {string} master its address
+   * @returns {Promise<boolean>} whether the failover has ended and each Sentinel is connected to that master
+   */
+  async isStable(master) {
+    const [allFlags, masters] = await Promise.all([this.#masterFlags(), this.reportedMasters()]);
+    return allFlags.every((flags) => flags === 'master') && masters.every((address) => address === master);
   }
 
   close() {

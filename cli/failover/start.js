@@ -1,0 +1,76 @@
+'use strict';
+
+// Decides when a failover starts. The servers may change while the command waits, so it checks them again.
+
+const { setTimeout: sleep } = require('node:timers/promises');
+const { roleOf } = require('../connection/instance');
+const { appAccessProblems } = require('./app-access');
+const { possibleLeaders } = require('./leader');
+const { INTERRUPTED } = require('./messages');
+const { laggingReplicas, unavailableCommands } = require('./preflight');
+const { prefers } = require('./replica-priority');
+const { approachBestStart } = require('./timing');
+
+/** @import { Instance } from '../connection/instance' */
+/** @import { Prepared } from './prepare' */
+/** @import { Context } from './run' */
+
+/**
+ * @param {Prepared} prepared
+ * @param {string} [to] the requested replica
+ */
+async function checkPermissions({ topology, mode, options }, to) {
+  const [denied, ofApps] = await Promise.all([
+    mode === 'held' ? unavailableCommands(topology) : [],
+    appAccessProblems(topology.master, topology.candidates(to), options)
+  ]);
+  const [problem] = [...denied, ...ofApps];
+  if (problem) throw new Error(problem);
+}
+
+/**
+ * The best start time is a window of 100 ms, so these checks run in parallel.
+ * @param {Prepared} prepared
+ * @param {Instance} leader
+ * @param {string} [to] the requested replica
+ */
+async function checkRoles({ topology, plan }, leader, to) {
+  const [{ role }, masters, isBusy, [lag], isPreferred] = await Promise.all([
+    roleOf(topology.master),
+    topology.reportedMasters(),
+    topology.reportsFailover(),
+    laggingReplicas(topology, plan, to),
+    to === undefined || prefers(leader, plan.name, to),
+    possibleLeaders([leader])
+  ]);
+
+  if (role === 'slave' || masters.some((address) => address !== plan.master))
+    throw new Error(`${plan.master} is no longer the master`);
+  if (role === undefined) throw new Error(`${plan.master} does not reply to ROLE`);
+  if (masters.length === 0) throw new Error('no Sentinel replies');
+  if (isBusy) throw new Error('another failover is in progress');
+  if (lag) throw new Error(lag);
+  if (!isPreferred) throw new Error(`${leader.address} does not confirm that it would select ${to}`);
+}
+
+/**
+ * @param {Prepared} prepared
+ * @param {Instance[]} sentinels those that may lead the failover
+ * @param {Context} context
+ * @returns {Promise<Instance>} the Sentinel that should get SENTINEL FAILOVER now; rejects if that has become unsafe
+ */
+async function waitForStart(prepared, sentinels, context) {
+  const { name, distantRttMs } = prepared.plan;
+  // The best start time cannot be hit with long round trips.
+  const { leader, remainingMs } =
+    distantRttMs > 0
+      ? { leader: (await possibleLeaders(sentinels))[0], remainingMs: 0 }
+      : await approachBestStart({ name, sentinels }, context);
+
+  await Promise.all([sleep(remainingMs), checkPermissions(prepared, context.to)]);
+  await checkRoles(prepared, leader, context.to);
+  if (context.signal.aborted) throw new Error(INTERRUPTED);
+  return leader;
+}
+
+module.exports = { waitForStart };
