@@ -5,6 +5,7 @@ const { Deployment } = require('../deployment/servers');
 const { PAGE } = require('../facts/migration-progress');
 const { refuseOutdatedFolder } = require('../deployment/outdated-folder');
 const { say } = require('../terminal/say');
+const { withInterruptionNotice } = require('../terminal/signals');
 const { addUsers, checkOldIsUnused, forget, lock, removeUsers, setTlsOnly, unlock } = require('./migration');
 const { addPasswords, removeOldPasswords } = require('./passwords');
 
@@ -62,7 +63,8 @@ async function run(flags, positionals) {
   const deployment = new Deployment();
   try {
     await refuseOutdatedFolder(deployment);
-    say(await STEPS[name](deployment));
+    const notice = `Interrupted, so the step may be only partly applied. Run redis-native move ${name} again.`;
+    say(await withInterruptionNotice(notice, () => STEPS[name](deployment)));
     return 0;
   } catch (error) {
     if (error instanceof CommandLineError) throw error;

@@ -6,7 +6,7 @@
 const { toText } = require('../shared/address');
 const { Refusal } = require('../deployment/servers');
 const { MASTER_NAME } = require('../deployment/folder');
-const { replicationOf, roleOf } = require('../connection/instance');
+const { isErrorReply, replicationOf } = require('../connection/instance');
 const {
   KEY,
   USERS,
@@ -21,8 +21,11 @@ const { SWAP_FIRST } = require('../checks/swap-first');
 const { until } = require('../shared/until');
 const { say } = require('../terminal/say');
 const {
+  checkNoFailover,
   configure,
+  isMaster,
   masterOf,
+  otherReplicasAt,
   refuseIf,
   syncedMasterOf,
   waitForDiscovery,
@@ -44,6 +47,12 @@ function oldRedisOf({ folder }) {
   return folder.old;
 }
 
+/** @param {Deployment} deployment */
+async function recordState(deployment) {
+  const problem = await deployment.updateFolder();
+  if (problem) throw new Error(`this folder was not updated: ${problem}`);
+}
+
 /**
  * Saves the configuration of the old Redis. It may have no file, as in a container, or an ACL file too.
  * @param {Instance} old
@@ -54,6 +63,7 @@ async function saveOld({ client, address }) {
     if (file) await client.call('acl', 'save');
     await client.call('config', 'rewrite');
   } catch (error) {
+    if (!isErrorReply(error)) throw error;
     const { message } = /** @type {Error} */ (error);
     say(`${address} cannot save this step (${message}). If it restarts, repeat the steps of move so far.`);
   }
@@ -81,7 +91,7 @@ async function addUsers(deployment) {
   await saveOld(old);
 
   // The key tells doctor and the later steps that a migration is in progress.
-  if ((await roleOf(old)).role === 'master') await old.client.set(KEY, old.address);
+  if (await isMaster(old)) await old.client.set(KEY, old.address);
   return `${old.address} has the new users in addition to its own. Next: ./servers.sh install`;
 }
 
@@ -143,7 +153,7 @@ async function lock(deployment) {
   // Enable failovers. Until now, the priority 0 has kept the Sentinels from promoting a new server.
   folder.enableFailovers();
   await setPriority(nodes, 100);
-  await deployment.updateFolder();
+  await recordState(deployment);
   for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, { allowsFailover: true });
   return (
     `${old.address} rejects the old credentials, and failovers are enabled. ` +
@@ -163,9 +173,10 @@ async function unlock(deployment) {
 
   // Disable failovers first, because clients with the old variables would not follow one.
   await setPriority(nodes, 0);
-  await deployment.updateFolder();
+  await recordState(deployment);
   for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, { allowsFailover: false });
 
+  for (const sentinel of sentinels) await checkNoFailover(sentinel, old, folder);
   for (const user of oldRedis.users) await old.client.call('acl', 'setuser', user, 'on');
   await saveOld(old);
   await old.client.set(KEY, old.address);
@@ -205,15 +216,15 @@ async function checkOldIsUnused(deployment) {
   if (rejectsLogin)
     throw new Refusal('The old Redis cannot be checked. Run redis-native move users.', [problem]);
   if (!old) return `${toText(address)} does not reply, and ${master.address} is the master.`;
-  if ((await roleOf(old)).role !== 'slave') {
-    throw new Refusal(`The old Redis ${old.address} is not a replica. redis-native doctor shows why.`);
-  }
 
   const clients = async () =>
     (await acceptedConnectionsOf(old.client)).filter(
       ({ user, cmd }) => user !== 'sentinel' && user !== 'operator' && cmd !== 'NULL'
     );
   await until(async () => (await clients()).length === 0, LEAVE_TIMEOUT_MS);
+  if (await isMaster(old)) {
+    throw new Refusal(`The old Redis ${old.address} is not a replica. redis-native doctor shows why.`);
+  }
   refuseIf(
     `These still use ${old.address}. Give apps app.env, and point other clients to the proxy.`,
     whoIs(await clients())
@@ -239,13 +250,20 @@ async function forget(deployment) {
 
   // The Sentinels are reset one at a time, so that a majority can always lead a failover.
   for (const sentinel of await deployment.connect(folder.sentinels)) {
+    // A reset cancels a failover, and the Sentinel can discover the other servers only through the master.
+    await checkNoFailover(sentinel, master, folder);
     await sentinel.client.call('sentinel', 'reset', MASTER_NAME);
     await waitForDiscovery(sentinel, folder);
-    say(`The Sentinel on ${sentinel.host} now knows only the current servers.`);
+
+    const others = await otherReplicasAt(sentinel, folder);
+    if (folder.old && others.includes(toText(folder.old)))
+      throw new Error(`the old Redis ${toText(folder.old)} is still connected to the master`);
+    const rest = others.length > 0 ? `, and ${others.join(' and ')}, which the master still lists` : '';
+    say(`The Sentinel on ${sentinel.host} now knows only the current servers${rest}.`);
   }
 
   const wasMigrating = (await master.client.del(KEY)) === 1;
-  await deployment.updateFolder();
+  await recordState(deployment);
   return wasMigrating
     ? 'The migration is complete. TLS and an upgrade can follow at any time.'
     : 'The Sentinels have forgotten all removed servers.';
@@ -260,22 +278,21 @@ async function setTlsOnly(deployment, isTlsOnly) {
   const { folder } = deployment;
   oldRedisOf(deployment);
   const nodes = await deployment.connect(folder.servers);
-  const master = await masterOf(nodes);
-  const connections = await acceptedConnectionsOf(master.client);
+  let master = await masterOf(nodes);
 
   if (isTlsOnly) {
     if (await master.client.exists(KEY)) {
       throw new Refusal('The old Redis has no TLS. First run:', ['redis-native move forget']);
     }
-    refuseIf(
-      'These still use plain text. Give them tls.env.',
-      whoIs(connections.filter(isPlainApp(master.port)))
-    );
     // If an interrupted attempt has closed the plain-text port, the replicas may be unable to connect until this
     // step is complete. So they are checked only while that port is open.
     const [, plainPort] = await master.client.call('config', 'get', 'port');
-    if (plainPort !== '0') await syncedMasterOf(nodes);
+    if (plainPort !== '0') master = await syncedMasterOf(nodes);
   }
+
+  const connections = await acceptedConnectionsOf(master.client);
+  const plainApps = isTlsOnly ? connections.filter(isPlainApp(master.port)) : [];
+  refuseIf('These still use plain text. Give them tls.env.', whoIs(plainApps));
   const sentinels = connections.filter(({ user }) => user === 'sentinel');
   refuseIf('These Sentinels would undo the change. Run ./servers.sh stop-sentinel.', whoIs(sentinels));
 
@@ -290,7 +307,7 @@ async function setTlsOnly(deployment, isTlsOnly) {
     if (node !== master) await node.client.call('replicaof', master.host, master.port + offset);
     await node.client.call('config', 'rewrite');
   }
-  await deployment.updateFolder();
+  await recordState(deployment);
 
   const unlinked = await waitForReplicas(replicas);
   if (unlinked.length > 0) {

@@ -7,12 +7,15 @@ const { fromText } = require('../shared/address');
 const { connectionsOf, whoIs } = require('../facts/migration-progress');
 const { instancesIn, parseFields } = require('../connection/replies');
 const { until } = require('../shared/until');
-const { passwordHashesOf, refuseIf } = require('./servers');
+const { say } = require('../terminal/say');
+const { refuseIf } = require('./servers');
+const { withoutOldPasswords } = require('./without-old-passwords');
 
 /**
  * @typedef {object} AppLogin
  * @property {string} password the new password of `app`
  * @property {string[]} users all that have this password, such as `default` on the Sentinels of a migration
+ * @property {() => Promise<any>} reconnect resolves to a new client for the server, or to undefined
  */
 /** @typedef {import('../deployment/servers').Instance & AppLogin} Instance */
 /** @typedef {import('../facts/migration-progress').Connection} Connection */
@@ -24,7 +27,6 @@ const PAUSE_TIMEOUT_MS = 1000;
 const POLL_INTERVAL_MS = 10;
 /** More than the 128 entries that Redis keeps by default. */
 const LOG_ENTRIES = 1000;
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /** @param {Connection} connection */
 const hostOf = ({ addr }) => fromText(addr).host;
@@ -58,28 +60,6 @@ async function failedLogins({ client, users }) {
 }
 
 /**
- * Runs an action while the apps' users accept only their new passwords.
- * @param {Instance} instance
- * @param {() => Promise<void>} action
- */
-async function withoutOldPasswords({ client, users, password }, action) {
-  const hashes = await Promise.all(users.map((user) => passwordHashesOf(client, user)));
-
-  // If a signal ended the process now, the old passwords would stay removed. So signals are ignored meanwhile.
-  const ignore = () => {};
-  for (const signal of SIGNALS) process.on(signal, ignore);
-
-  try {
-    for (const user of users) await client.call('acl', 'setuser', user, 'resetpass', `>${password}`);
-    await action();
-  } finally {
-    for (const [i, user] of users.entries())
-      await client.call('acl', 'setuser', user, ...hashes[i].map((hash) => `#${hash}`));
-    for (const signal of SIGNALS) process.off(signal, ignore);
-  }
-}
-
-/**
  * Closes connections, and refuses unless their clients log in again with the new password.
  * @param {Instance} instance
  * @param {object} test
@@ -95,7 +75,7 @@ async function testLogins(instance, { list, close, endsAtRejection = false }) {
   /** @type {Set<string>} */
   const rejected = new Set();
   let unproven = closed;
-  await withoutOldPasswords(instance, async () => {
+  await withoutOldPasswords(instance, async (signal) => {
     await close(closed);
 
     const end = performance.now() + WATCH_MS;
@@ -111,7 +91,7 @@ async function testLogins(instance, { list, close, endsAtRejection = false }) {
       if (performance.now() < end) return endsAtRejection && rejected.size > 0;
       return rejected.size > 0 || unproven.length === 0;
     };
-    await until(isDecided, RECONNECT_TIMEOUT_MS, POLL_INTERVAL_MS);
+    await until(async () => signal.aborted || isDecided(), RECONNECT_TIMEOUT_MS, POLL_INTERVAL_MS);
   });
 
   refuseIf(
@@ -166,25 +146,37 @@ async function findTestedConnections(nodes, subscribers) {
 }
 
 /**
+ * @param {Record<string, string>} passwords by user
+ * @returns {string[]} the users that have the apps' password
+ */
+const appUsersIn = (passwords) => Object.keys(passwords).filter((user) => passwords[user] === passwords.app);
+
+/**
+ * @param {import('../deployment/servers').Deployment} deployment
  * @param {import('../deployment/servers').Instance} instance
  * @param {Record<string, string>} passwords the new ones, by user
  * @returns {Instance}
  */
-const withAppLogin = (instance, passwords) => ({
+const withAppLogin = (deployment, instance, passwords) => ({
   ...instance,
   password: passwords.app,
-  users: Object.keys(passwords).filter((user) => passwords[user] === passwords.app)
+  users: appUsersIn(passwords),
+  reconnect: async () => (await deployment.tryConnect(instance)).instance?.client
 });
 
 /**
  * Refuses unless every connected app and proxy logs in with the new passwords.
- * @param {import('../deployment/servers').Instance[]} dataNodes
- * @param {import('../deployment/servers').Instance[]} sentinels
+ * @param {import('../deployment/servers').Deployment} deployment
+ * @param {import('./passwords').Servers} servers
  * @param {Record<'onNodes' | 'onSentinels', Record<string, string>>} passwords the new ones, by user
  */
-async function refuseOldLogins(dataNodes, sentinels, { onNodes, onSentinels }) {
-  const nodes = dataNodes.map((node) => withAppLogin(node, onNodes));
-  const sentinel = withAppLogin(sentinels[0], onSentinels);
+async function refuseOldLogins(deployment, servers, { onNodes, onSentinels }) {
+  const nodes = servers.nodes.map((node) => withAppLogin(deployment, node, onNodes));
+  const sentinel = withAppLogin(deployment, servers.sentinels[0], onSentinels);
+  say(
+    "Testing the apps' logins, for which one server at a time rejects their old password. " +
+      'If this command is killed, run it again to restore that password.'
+  );
 
   // This package subscribes to every Sentinel, and the proxies poll them. A test at one Sentinel affects no command.
   await testLogins(sentinel, {
@@ -209,4 +201,4 @@ async function refuseOldLogins(dataNodes, sentinels, { onNodes, onSentinels }) {
   }
 }
 
-module.exports = { refuseOldLogins };
+module.exports = { appUsersIn, refuseOldLogins };

@@ -5,20 +5,23 @@
 const { randomBytes } = require('node:crypto');
 const fs = require('node:fs');
 const { Refusal } = require('../deployment/servers');
-const { writeFiles } = require('../deployment/file-access');
 const { INSTALL_PENDING_FILE, MASTER_NAME, ROTATION_FILE } = require('../deployment/folder');
 const { KEY, USERS, connectionsOf, whoIs } = require('../facts/migration-progress');
 const { planPasswordFiles, replaceInFolder } = require('../deployment/password-files');
-const { refuseOldLogins } = require('./old-logins');
+const { hashRuleOf } = require('../deployment/redis-conf');
+const { appUsersIn, refuseOldLogins } = require('./old-logins');
 const { configure, masterOf, passwordHashesOf, refuseIf } = require('./servers');
 
 /** @typedef {import('../deployment/servers').Deployment} Deployment */
 /** @typedef {import('../deployment/servers').Instance} Instance */
 /** @typedef {import('../deployment/folder').DeploymentFolder} DeploymentFolder */
 /** @typedef {import('../deployment/folder').Rotation} Rotation */
+/** @typedef {{nodes: Instance[], sentinels: Instance[]}} Servers */
 
 /** The users that `setup` creates. */
 const OWN_USERS = { redis: USERS, sentinel: ['app', 'peer', 'operator'] };
+/** The name of this command's connection to the master. */
+const CONNECTION_NAME = 'redis-native-move-passwords';
 
 /**
  * Leaves out the users that an operator has added with their own password, because nothing gives their clients a new one.
@@ -47,7 +50,17 @@ function startRotation(folder) {
   // A file whose password cannot be replaced must stop the rotation before it begins.
   planPasswordFiles(folder, rotation);
   folder.addRevision('new passwords');
-  writeFiles({ [ROTATION_FILE]: JSON.stringify(rotation) });
+
+  // If another run has created the file meanwhile, this fails, so that the two never apply different passwords.
+  const file = fs.openSync(ROTATION_FILE, 'wx', 0o600);
+  try {
+    fs.writeFileSync(file, JSON.stringify(rotation));
+  } catch (error) {
+    fs.rmSync(ROTATION_FILE);
+    throw error;
+  } finally {
+    fs.closeSync(file);
+  }
   return rotation;
 }
 
@@ -73,6 +86,23 @@ async function saveConfiguration(nodes, sentinels) {
   for (const { client } of sentinels) await client.call('sentinel', 'flushconfig');
 }
 
+/**
+ * One run could restore the passwords that another has removed. The name of a connection serves as the lock, because
+ * it ends with its process, and also covers runs in other copies of the folder.
+ * @param {Instance} master
+ */
+async function refuseConcurrentRun({ client }) {
+  const [, id, connections] = await Promise.all([
+    client.call('client', 'setname', CONNECTION_NAME),
+    client.call('client', 'id'),
+    connectionsOf(client)
+  ]);
+  refuseIf(
+    'Another run of redis-native move passwords is connected to the master. Repeat this step when it has ended.',
+    whoIs(connections.filter((other) => other.name === CONNECTION_NAME && other.id !== String(id)))
+  );
+}
+
 /** @param {Deployment} deployment */
 async function connectToAll(deployment) {
   const nodes = await deployment.connect(deployment.folder.servers);
@@ -80,16 +110,17 @@ async function connectToAll(deployment) {
   const master = await masterOf(nodes);
   if (await master.client.exists(KEY))
     throw new Refusal('Complete the migration first:', ['redis-native move forget']);
+  await refuseConcurrentRun(master);
   return { nodes, sentinels, master };
 }
 
 /**
  * Adds the new passwords, makes the servers use them with each other, and writes them into the folder.
  * @param {DeploymentFolder} folder
- * @param {{nodes: Instance[], sentinels: Instance[]}} servers
+ * @param {Servers} servers
+ * @param {Rotation} rotation
  */
-async function applyNewPasswords(folder, { nodes, sentinels }) {
-  const rotation = folder.rotation() ?? startRotation(folder);
+async function applyNewPasswords(folder, { nodes, sentinels }, rotation) {
   const newPasswords = (/** @type {'redis' | 'sentinel'} */ kind) =>
     Object.fromEntries(
       Object.entries(generatedPasswords(folder, kind)).map(([user, old]) => [
@@ -118,14 +149,35 @@ async function applyNewPasswords(folder, { nodes, sentinels }) {
 
 /**
  * A copy of the folder from before `--finish`, such as the one on each server, still has the file of that rotation.
- * @param {DeploymentFolder} folder
- * @param {Instance} sentinel
+ * So only the servers show whether it is finished.
+ * @param {Servers} servers
+ * @param {Rotation} rotation
+ * @returns {Promise<boolean>} whether any server accepts one of its old passwords
  */
-async function forgetFinishedRotation(folder, { client }) {
-  const hasNewPasswords = Object.values(folder.rotation()?.replacements ?? {}).includes(
-    folder.passwords('redis').operator
+async function isInProgress({ nodes, sentinels }, { replacements }) {
+  const oldRules = Object.keys(replacements).map(hashRuleOf);
+  const hashes = await Promise.all(
+    [...nodes, ...sentinels].flatMap(({ client }) =>
+      ['app', 'operator'].map((user) => passwordHashesOf(client, user))
+    )
   );
-  if (hasNewPasswords && (await passwordHashesOf(client, 'operator')).length === 1) fs.rmSync(ROTATION_FILE);
+  return hashes.flat().some((hash) => oldRules.includes(`#${hash}`));
+}
+
+/**
+ * Gives the apps their old passwords back, which an interrupted `--finish` may have removed from a server.
+ * @param {DeploymentFolder} folder
+ * @param {Servers} servers
+ * @param {Rotation} rotation
+ */
+async function restoreAppPasswords(folder, { nodes, sentinels }, { replacements }) {
+  const oldPasswords = (/** @type {'redis' | 'sentinel'} */ kind) => {
+    const passwords = generatedPasswords(folder, kind);
+    const old = Object.keys(replacements).find((one) => replacements[one] === passwords.app);
+    return old ? Object.fromEntries(appUsersIn(passwords).map((user) => [user, old])) : {};
+  };
+  await setPasswords(nodes, oldPasswords('redis'));
+  await setPasswords(sentinels, oldPasswords('sentinel'));
 }
 
 /**
@@ -133,10 +185,14 @@ async function forgetFinishedRotation(folder, { client }) {
  * @returns {Promise<string>}
  */
 async function addPasswords(deployment) {
+  const { folder } = deployment;
   const servers = await connectToAll(deployment);
-  // `--finish` changes the last Sentinel last, so that one shows whether an earlier rotation is complete.
-  await forgetFinishedRotation(deployment.folder, servers.sentinels[servers.sentinels.length - 1]);
-  await applyNewPasswords(deployment.folder, servers);
+
+  const earlier = folder.rotation();
+  if (earlier && (await isInProgress(servers, earlier))) await restoreAppPasswords(folder, servers, earlier);
+  else if (earlier) fs.rmSync(ROTATION_FILE);
+
+  await applyNewPasswords(folder, servers, folder.rotation() ?? startRotation(folder));
   return (
     'The servers accept the old and the new passwords, and this folder has the new ones. ' +
     'Next: ./servers.sh install, restart each app with app.env, then redis-native move passwords --finish'
@@ -151,7 +207,10 @@ async function removeOldPasswords(deployment) {
   const { folder } = deployment;
   const rotation = folder.rotation();
   if (!rotation) return 'No password change is in progress, so there is no old password to remove.';
-  const { nodes, sentinels, master } = await connectToAll(deployment);
+  const servers = await connectToAll(deployment);
+  const { nodes, sentinels, master } = servers;
+  const hasOldPasswords = await isInProgress(servers, rotation);
+  if (hasOldPasswords) await restoreAppPasswords(folder, servers, rotation);
 
   // Redis does not show which password a connection has used, but an older connection cannot have used a new one.
   // It reports ages in whole seconds, which can be one too high.
@@ -162,7 +221,7 @@ async function removeOldPasswords(deployment) {
   refuseIf('These logged in with the old password. Restart them with app.env.', whoIs(outdated));
 
   // `move passwords` may have been interrupted, so its changes are applied again.
-  await applyNewPasswords(folder, { nodes, sentinels });
+  await applyNewPasswords(folder, servers, rotation);
   if (fs.existsSync(INSTALL_PENDING_FILE)) {
     throw new Refusal('The proxies and the hand-over scripts need the new passwords first:', [
       './servers.sh install'
@@ -171,12 +230,12 @@ async function removeOldPasswords(deployment) {
 
   const onNodes = generatedPasswords(folder, 'redis');
   const onSentinels = generatedPasswords(folder, 'sentinel');
-  await refuseOldLogins(nodes, sentinels, { onNodes, onSentinels });
+  if (hasOldPasswords) await refuseOldLogins(deployment, servers, { onNodes, onSentinels });
 
   await setPasswords(nodes, onNodes, ['resetpass']);
   await setPasswords(sentinels, onSentinels, ['resetpass']);
   await saveConfiguration(nodes, sentinels);
-  fs.rmSync(ROTATION_FILE);
+  fs.rmSync(ROTATION_FILE, { force: true });
   return 'The old passwords no longer work.';
 }
 

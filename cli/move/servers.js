@@ -5,8 +5,17 @@
 const { toText } = require('../shared/address');
 const { Refusal } = require('../deployment/servers');
 const { MASTER_NAME } = require('../deployment/folder');
-const { replicationOf, roleOf } = require('../connection/instance');
-const { addressOf, instancesIn, parseFields, toObject } = require('../connection/replies');
+const { roleOf } = require('../connection/instance');
+const {
+  addressOf,
+  flagsOf,
+  instancesIn,
+  parseFields,
+  parseInfo,
+  replicasListedIn,
+  roleIn,
+  toObject
+} = require('../connection/replies');
 const { until } = require('../shared/until');
 const { say } = require('../terminal/say');
 
@@ -50,12 +59,43 @@ async function passwordHashesOf(client, user) {
 }
 
 /**
+ * @param {Instance} node
+ * @returns {Promise<boolean>} rejects if the node does not reply
+ */
+const isMaster = async ({ client }) => roleIn(await client.call('role')) === 'master';
+
+/**
+ * @param {import('../shared/types').Address} node
+ * @param {{tlsOffset: number}} folder
+ * @returns {string[]} the addresses by which a Sentinel may know it
+ */
+const addressesOf = ({ host, port }, { tlsOffset }) => [
+  toText({ host, port }),
+  toText({ host, port: port + tlsOffset })
+];
+
+/**
+ * A failover may begin while a step waits. The old master keeps its role for some seconds, so a Sentinel is asked too.
+ * @param {Instance} sentinel
+ * @param {Instance} master
+ * @param {import('../deployment/folder').DeploymentFolder} folder
+ */
+async function checkNoFailover({ address, client }, master, folder) {
+  const listed = toObject(await client.call('sentinel', 'master', MASTER_NAME));
+  if (
+    flagsOf(listed).includes('failover_in_progress') ||
+    !addressesOf(master, folder).includes(addressOf(listed))
+  )
+    throw new Error(`the Sentinel ${address} does not confirm that ${master.address} stays the master`);
+  if (!(await isMaster(master))) throw new Error(`${master.address} is no longer the master`);
+}
+
+/**
  * @param {Instance[]} nodes
  * @returns {Promise<Instance>}
  */
 async function masterOf(nodes) {
-  const roles = await Promise.all(nodes.map(roleOf));
-  const master = nodes[roles.findIndex(({ role }) => role === 'master')];
+  const master = nodes[(await Promise.all(nodes.map(isMaster))).indexOf(true)];
   if (master) return master;
   const addresses = nodes.map(({ address }) => address);
   throw new Refusal('None of these is the master. Run redis-native failover first.', addresses);
@@ -84,6 +124,13 @@ async function waitForReplicas(nodes) {
 async function syncedMasterOf(nodes) {
   const master = await masterOf(nodes);
   refuseIf(`These have not copied the data of ${master.address} yet:`, await waitForReplicas(nodes));
+
+  const areMasters = await Promise.all(nodes.map(isMaster));
+  const changed = nodes.filter((node, i) => areMasters[i] !== (node === master));
+  if (changed.length > 0)
+    throw new Refusal(
+      `${master.address} is no longer the only master. Repeat this step when the failover has ended.`
+    );
   return master;
 }
 
@@ -93,7 +140,7 @@ async function syncedMasterOf(nodes) {
  */
 async function waitUntilLostReplicasAreDropped(master) {
   const silentReplicas = async () =>
-    Object.entries(await replicationOf(master))
+    Object.entries(parseInfo(await master.client.call('info', 'replication')))
       .filter(([field]) => /^slave\d+$/.test(field))
       .map(([, text]) => parseFields(text, ','))
       .filter(({ state, lag }) => state === 'online' && Number(lag) > MAX_LIVE_LAG_SECONDS)
@@ -130,9 +177,23 @@ async function waitForDiscovery({ address, client }, { servers, tlsOffset }, { a
   throw new Error(`the Sentinel ${address} does not see all servers; redis-native doctor shows why`);
 }
 
+/**
+ * @param {Instance} sentinel
+ * @param {import('../deployment/folder').DeploymentFolder} folder
+ * @returns {Promise<string[]>} the replicas that it knows, and that are not servers of the folder
+ */
+async function otherReplicasAt({ client }, folder) {
+  const own = folder.servers.flatMap((server) => addressesOf(server, folder));
+  const known = replicasListedIn(await client.call('sentinel', 'replicas', MASTER_NAME)).map(addressOf);
+  return known.filter((address) => !own.includes(address));
+}
+
 module.exports = {
+  checkNoFailover,
   configure,
+  isMaster,
   masterOf,
+  otherReplicasAt,
   passwordHashesOf,
   refuseIf,
   syncedMasterOf,
