@@ -253,6 +253,27 @@ jobs:
           CHECK: ${{ matrix.check }}
         run: $CHECK
 
+  changes:
+    name: each step of ${{ matrix.command }} fails in turn
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [failover, doctor, passwords, migration]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      - env:
+          COMMAND: ${{ matrix.command }}
+        run: node __test__/changes/sweep.js --only "$COMMAND"
+
   simulation:
     name: the simulated failovers and outages
     permissions:
