@@ -25,7 +25,7 @@ const { NativeCallbacks } = require('./handshake/native-callbacks');
 const { PostponedSubscriptions } = require('./subscriptions/postponed-subscriptions');
 const { Router } = require('./routing/router');
 const { Scripts } = require('./handlers/scripts');
-const { lazyConnectSink, rejectingSink, subscriberSink } = require('./routing/sinks');
+const { lazyConnectSink, offlineSink, rejectingSink, subscriberSink } = require('./routing/sinks');
 const { Subscriber } = require('./subscriptions/subscriber');
 const { interruptTracking, restoreTracking, servesCache } = require('./subscriptions/tracking');
 const { PlainWatch } = require('./transactions/plain-watch');
@@ -206,7 +206,7 @@ class Core {
     // event, as in ioredis.
     if (this.lifecycle.isClosing) return rejectingSink(this, 'closed', this.router.main.ended);
     if (options.monitor) return rejectingSink(this, 'monitoring');
-    if (!options.enableOfflineQueue && !this.lifecycle.isConnected) return rejectingSink(this, 'offline');
+    if (!options.enableOfflineQueue && !this.lifecycle.isConnected) return offlineSink(this);
     if (this.subscriber.isSubscriberMode) return subscriberSink(this);
     const { sink } = this.router;
     return withMiddleware(this, this.#transaction ?? this.#tracking?.wrap(sink) ?? sink);
@@ -271,7 +271,7 @@ class Core {
           this.subscriber.lost(reason);
         },
         onReconnectRequested: () => {
-          if (!options.enableOfflineQueue) this.#sink = rejectingSink(this, 'offline');
+          if (!options.enableOfflineQueue) this.#sink = offlineSink(this);
         },
         onEnded: () => {
           interruptTracking(this);

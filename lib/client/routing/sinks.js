@@ -34,8 +34,7 @@ const REJECTIONS = {
 };
 
 const QUIT = new Set(['quit']);
-/** Without a connection, these commands are rejected too, but their handlers still end the transaction or the watch. */
-const ENDS_TRANSACTION = new Set(['quit', 'exec', 'discard']);
+/** Without a connection, UNWATCH is rejected too, but its handler still ends the watch. */
 const ENDS_WATCH = new Set(['quit', 'unwatch']);
 const SUBSCRIPTIONS = new Set(
   'quit subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe'.split(' ')
@@ -54,12 +53,27 @@ function rejectingSink(core, reason, when = Promise.resolve()) {
     core.metrics.failed(error, commands);
     return core.reportUnhandled(when.then(() => Promise.reject(error)));
   };
-  const endsState = core.transaction ? ENDS_TRANSACTION : ENDS_WATCH;
   return {
     rejection: reason,
     request: (name) => reject(name, 1),
     requestGroup: ({ name, commands }) => reject(name, commands.length),
-    allowedCommands: reason === 'offline' ? endsState : QUIT
+    allowedCommands: QUIT
+  };
+}
+
+/**
+ * An inline transaction goes on collecting commands. If one were rejected, `exec()` could commit the others.
+ * @param {CoreParts} core
+ * @returns {CommandSink} a sink for a client that has neither a connection nor an offline queue
+ */
+function offlineSink(core) {
+  const { transaction } = core;
+  const rejecting = rejectingSink(core, 'offline');
+  if (transaction === undefined) return { ...rejecting, allowedCommands: ENDS_WATCH };
+  return {
+    ...rejecting,
+    allowedCommands: transaction.allowedCommands,
+    request: (...one) => transaction.request(...one)
   };
 }
 
@@ -99,4 +113,4 @@ function subscriberSink(core) {
   };
 }
 
-module.exports = { rejectingSink, subscriberSink, lazyConnectSink };
+module.exports = { offlineSink, rejectingSink, subscriberSink, lazyConnectSink };

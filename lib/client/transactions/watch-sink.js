@@ -97,4 +97,5 @@ class WatchSink {
   }
 }
 
+exports.NOT_QUEUED = NOT_QUEUED;
 exports.WatchSink = WatchSink;

@@ -35,6 +35,7 @@ const { UnattributedUnwatches } = require('./unattributed-unwatches');
 const { findUnclaimed, markUnwatched } = require('./unclaimed-keys');
 const { UncountedWatches } = require('./uncounted-watches');
 const { WatchClock } = require('./watch-clock');
+const { NOT_QUEUED } = require('./watch-sink');
 const { WatchedKey } = require('./watched-key');
 
 /** @typedef {import('../../connection/encode').Argument} Argument */
@@ -96,6 +97,9 @@ function keyNamesOf(commands) {
   return [...new Set(commands.flatMap(namesIn))];
 }
 
+/** @param {Argument[][]} commands @returns {string} the same text for the same commands */
+const fingerprintOf = (commands) => JSON.stringify(commands.map((args) => args.map(bytesOf)));
+
 /**
  * Keeps the watches of all callers of a client.
  *
@@ -126,6 +130,12 @@ class Watches {
   #waits = new Set();
   /** The number of WATCH commands that have not resolved yet. */
   #unresolved = 0;
+  /**
+   * The fingerprints of the watched transactions that were rejected without being queued, since the last WATCH or
+   * UNWATCH. Their watches have ended, so they conflict if they are repeated.
+   * @type {Set<string>}
+   */
+  #rejected = new Set();
   #uncounted = new UncountedWatches();
   #unwatches = new UnattributedUnwatches();
   #results = new ExecResults();
@@ -194,6 +204,7 @@ class Watches {
     this.#openSince ??= this.#results.count;
     this.#serverWatch = {};
     this.#unresolved++;
+    this.#rejected.clear();
 
     const watched = holds.length === 0 ? this.#addWatch(keys) : undefined;
     const reply = this.#sink().request('watch', ['watch', ...keys], WATCH | flags, deadline);
@@ -283,6 +294,7 @@ class Watches {
     const unwatchFlags = IDEMPOTENT | UNWATCH | (check ? INTERRUPTS_WATCH : 0) | flags;
     const reply = sink.request('unwatch', ['unwatch'], unwatchFlags, deadline);
 
+    this.#rejected.clear();
     const own = this.#keysOfUnwatch();
     for (const entry of own) entry.releaseWatch();
     if (own.length === 0) this.#addUnattributedUnwatch();
@@ -337,6 +349,8 @@ class Watches {
    */
   execute(transaction) {
     const { commands, flags, deadline, isHelper } = transaction;
+    if (this.#rejected.size > 0 && !isHelper && this.#rejected.delete(fingerprintOf(commands)))
+      this.#openSince = -1;
     const mayBeWatched = this.#openSince !== undefined || !this.#uncounted.isEmpty;
     if (!this.#serverWatch && !this.isActive && (isHelper || !mayBeWatched))
       return this.#sink().requestGroup({ name: 'exec', commands, flags, timeout: deadline });
@@ -422,6 +436,9 @@ class Watches {
 
       await this.#waitForOthers(used, flags & USER_TIMEOUT ? end : Infinity);
       return conflictReplies(commands, flags);
+    } catch (/** @type {any} */ error) {
+      if (NOT_QUEUED.includes(error.code)) this.#rejected.add(fingerprintOf(commands));
+      throw error;
     } finally {
       this.#unwatches.onExecResult();
     }
