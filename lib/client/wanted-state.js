@@ -85,10 +85,21 @@ class WantedState {
 }
 
 /**
+ * The effect of such a command has ended with its sockets. It is not sent again, because it may be what closes them.
  * @param {any} error of a command
- * @returns {boolean} whether the server may have executed the command, and the client is still open
+ * @returns {boolean} whether the addon has given up on the command, after losing each socket that carried it
  */
-const mayHaveRun = ({ code, executed }) => executed === 'maybe' && code !== 'ERR_REDIS_CLOSED';
+const isGivenUp = ({ code, executed }) =>
+  executed === 'maybe' &&
+  ['ERR_REDIS_MAX_RETRIES', 'ERR_REDIS_MAYBE_EXECUTED', 'ERR_REDIS_NO_REPLY'].includes(code);
+
+/**
+ * @param {any} error of a command
+ * @returns {boolean} whether the server may have executed the command on a socket that is still open
+ */
+const mayHaveRun = (error) =>
+  error.executed === 'maybe' && error.code !== 'ERR_REDIS_CLOSED' && !isGivenUp(error);
 
 exports.WantedState = WantedState;
+exports.isGivenUp = isGivenUp;
 exports.mayHaveRun = mayHaveRun;

@@ -110,7 +110,7 @@ class Connection {
   }
 
   get keepsProcessAlive() {
-    return this.isReferenced || this.waitingCallers > 0 || this.hasPendingRequests;
+    return this.isReferenced || this.waitingCallers > 0 || this.hasAwaitedRequests;
   }
 
   /** @param {boolean} isReferenced */
@@ -149,7 +149,7 @@ class Connection {
   /** Closes when all sent commands have their replies, or after CLOSE_TIMEOUT_MS. */
   finish() {
     this.batch.flush();
-    if (this.#pending.size === 0 || this.allowExit === undefined) return this.close();
+    if (this.#awaitedCount === 0 || this.allowExit === undefined) return this.close();
     this.isFinishing = true;
     this.keepAliveUntilTimeout(() => this.close());
   }
@@ -176,7 +176,7 @@ class Connection {
     const { batch, native } = this;
     const settle = () => {
       batch.flush();
-      if (this.#pending.size > 0)
+      if (this.#awaitedCount > 0)
         native.settleBeforeExit(Math.max(0, Math.round(deadline - performance.now())));
     };
     settle();
@@ -307,6 +307,15 @@ class Connection {
     return this.#pending.size > 0;
   }
 
+  get #awaitedCount() {
+    return this.#pending.size - this.#pending.restoring;
+  }
+
+  /** Like `hasPendingRequests`, but without the requests that only restore the state of the connection. */
+  get hasAwaitedRequests() {
+    return this.#pending.restoring > 0 ? this.#awaitedCount > 0 : this.hasPendingRequests;
+  }
+
   /** No request waits for its reply, and no reply or message waits for its delivery. */
   get isIdle() {
     return !this.hasPendingRequests && this.#pushes.isEmpty;
@@ -380,7 +389,7 @@ class Connection {
     // A listener may call any method, and the reader is not re-entrant. So listeners run only after it is
     // done.
     if (isNewConnection || this.#pushes.deliver()) this.handleNotices();
-    if (this.isFinishing && this.#pending.size === 0) this.close();
+    if (this.isFinishing && this.#awaitedCount === 0) this.close();
     if (!this.isReferenced) updateReference(this);
   }
 

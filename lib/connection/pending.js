@@ -1,7 +1,7 @@
 'use strict';
 
 const path = require('node:path');
-const { BLOCKING } = require('../commands/delivery');
+const { BLOCKING, CHANGES_USER, SELECT, SUBSCRIPTION } = require('../commands/delivery');
 const { observe } = require('../metrics/trace');
 const { ROOT } = require('../root');
 
@@ -24,6 +24,10 @@ const LIB_FOLDER = path.join(ROOT, 'lib') + path.sep;
 
 const ignore = () => undefined;
 
+/** @param {Pending} pending @returns {boolean} whether the request only restores the state of its connection */
+const restoresState = (pending) =>
+  pending.isInternal && (pending.flags & (CHANGES_USER | SELECT | SUBSCRIPTION)) !== 0;
+
 /** Maps request IDs to promises. IDs are small and reused, so that an array can serve as the map. */
 class PendingTable {
   constructor() {
@@ -32,6 +36,8 @@ class PendingTable {
     /** @type {number[]} */
     this.free = [];
     this.size = 0;
+    /** The number of requests that only restore state. Closing and exiting do not wait for them. */
+    this.restoring = 0;
   }
 
   /**
@@ -40,6 +46,7 @@ class PendingTable {
    */
   add(pending) {
     this.size++;
+    if (restoresState(pending)) this.restoring++;
     const id = this.free.pop();
     if (id === undefined) return this.slots.push(pending) - 1;
     this.slots[id] = pending;
@@ -63,6 +70,7 @@ class PendingTable {
     if (pending === undefined) return undefined;
     this.slots[id] = undefined;
     this.size--;
+    if (restoresState(pending)) this.restoring--;
     this.free.push(id);
     return pending;
   }

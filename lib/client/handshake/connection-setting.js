@@ -4,11 +4,11 @@ const { clearTimeout, setTimeout } = require('../../clock');
 const { IDEMPOTENT, MAX_DEADLINE_MS } = require('../../commands/delivery');
 const { RESUBSCRIBE_DELAY_MS } = require('../../connection/durations');
 const { ReplyError } = require('../../errors');
-const { WantedState, mayHaveRun } = require('../wanted-state');
+const { WantedState, isGivenUp, mayHaveRun } = require('../wanted-state');
 
 /** @import { Core } from '../core' */
 /** @import { Argument } from '../../connection/encode' */
-/** @typedef {Pick<Core, 'deadline' | 'lifecycle' | 'metrics' | 'router' | 'subscriber'>} CoreParts */
+/** @typedef {Pick<Core, 'lifecycle' | 'metrics' | 'router' | 'subscriber'>} CoreParts */
 /**
  * @template T
  * @typedef {object} Definition
@@ -23,7 +23,7 @@ const { WantedState, mayHaveRun } = require('../wanted-state');
 
 /**
  * Owns a setting that all connections of a client must share: the database or the login. A command whose outcome is
- * unknown is sent again, until the server accepts or rejects it.
+ * unknown is sent again, until the server accepts or rejects it, or the addon gives up on it.
  * @template T
  */
 class ConnectionSetting {
@@ -73,7 +73,8 @@ class ConnectionSetting {
       return reply;
     } catch (/** @type {any} */ error) {
       // If `connect()` has replaced the main connection, the new one may have begun with this value.
-      const isElsewhere = main !== router.main || (hasCopy && error.code === 'ERR_REDIS_DEADLINE');
+      const isElsewhere =
+        main !== router.main || (hasCopy && (error.code === 'ERR_REDIS_DEADLINE' || isGivenUp(error)));
       state.settle(call, mayHaveRun(error) || isElsewhere ? 'unknown' : 'no effect');
       this.#publish(state);
       throw error;
@@ -84,30 +85,27 @@ class ConnectionSetting {
 
   /** Sends the wanted value if it is unknown whether the server has it. */
   async resend() {
-    const { deadline, lifecycle, metrics, router, subscriber } = this.#core;
+    const { lifecycle, metrics, router, subscriber } = this.#core;
     const state = this.#state;
     clearTimeout(this.#timer);
     if (!state?.isUnknown || lifecycle.isClosing) return;
     // In subscriber mode, the server would reject any value.
     if (!subscriber.isEmpty && router.usesResp2) return this.#resendLater();
 
-    const { main } = router;
     const { losses } = lifecycle;
     const { name, flags, argumentsOf } = this.#definition;
     const call = state.repeat();
     const args = [name, ...argumentsOf(call.value)];
-    // The command must stay ahead of later ones for a whole outage, but not keep the process alive after `unref()`.
-    const timeout = main.isReferenced ? MAX_DEADLINE_MS : deadline;
 
     try {
-      await metrics.sendInternal(() => router.changeState(name, args, IDEMPOTENT | flags, timeout));
+      // The command must stay ahead of later ones for a whole outage.
+      await metrics.sendInternal(() => router.changeState(name, args, IDEMPOTENT | flags, MAX_DEADLINE_MS));
       this.#confirm(state, call, losses);
     } catch (/** @type {any} */ error) {
-      const isRejected = error instanceof ReplyError;
+      const isRejected = error instanceof ReplyError || isGivenUp(error);
       state.settle(call, isRejected ? 'no effect' : 'unknown');
       this.#publish(state);
-      if (!isRejected && !(error.code === 'ERR_REDIS_MAX_RETRIES' && main.isReferenced))
-        return this.#resendLater();
+      if (!isRejected && error.code !== 'ERR_REDIS_MAX_RETRIES') return this.#resendLater();
     }
     void this.resend();
   }

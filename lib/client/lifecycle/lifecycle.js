@@ -343,7 +343,7 @@ class Lifecycle {
   async #sendQuit() {
     const { main } = this.#router;
     const auxReplies = this.#router.auxiliaryReplies();
-    if (this.status === 'ready' || main.hasPendingRequests || auxReplies.length > 0) {
+    if (this.status === 'ready' || main.hasAwaitedRequests || auxReplies.length > 0) {
       const send = () => main.request('quit', ['quit'], withRetry(WRITE | ADMIN, 'never'), this.#deadline);
       // QUIT waits for the auxiliary connections, because their commands may fall back to the main one.
       const reply = auxReplies.length > 0 ? Promise.allSettled(auxReplies).then(send) : send();

@@ -4,7 +4,7 @@ const { IDEMPOTENT, SUBSCRIPTION } = require('../../commands/delivery');
 const { clearTimeout, performance, setTimeout } = require('../../clock');
 const { RESUBSCRIBE_DELAY_MS } = require('../../connection/durations');
 const { RedisError, ReplyError } = require('../../errors');
-const { mayHaveRun } = require('../wanted-state');
+const { isGivenUp, mayHaveRun } = require('../wanted-state');
 const { Channels } = require('./channels');
 
 /** @import { Argument } from '../../connection/encode' */
@@ -163,8 +163,10 @@ class Subscriber {
       if (losses !== this.#losses) this.#recheck(group, channels);
     });
     reply.catch((error) => {
+      // A subscription that was never confirmed may be what closes each connection, so it is not repeated for ever.
+      const mayRemain = caller ? mayHaveRun(error) : this.#isConnected && !isGivenUp(error);
       // Only the server can refuse to end a subscription. Otherwise an outage would bring the channel back.
-      const isKept = !subscribes || !caller || mayHaveRun(error);
+      const isKept = !subscribes || mayRemain;
       // An error reply does not say which of several repeated channels it is about.
       const counts = error instanceof ReplyError ? !caller && channels.length > 1 : isKept;
       settle(counts ? 'unknown' : 'no effect');
