@@ -66,9 +66,10 @@ class WantedState {
     } else if (outcome === 'no effect') this.#calls.splice(at, 1);
     else {
       // An application may repeat a call for as long as the server hangs.
-      const isRepeated = (/** @type {{value: T}} */ other) =>
-        other.value === call.value && !this.#pending.has(other);
-      this.#calls = this.#calls.filter((other, i) => i >= at || !isRepeated(other));
+      for (let i = at - 1; i >= 0; i--) {
+        const earlier = this.#calls[i];
+        if (earlier.value === call.value && !this.#pending.has(earlier)) this.#calls.splice(i, 1);
+      }
     }
   }
 
