@@ -132,3 +132,25 @@ describe("a connection string in Azure's form is refused without showing its pas
       assert.throws(() => new Redis(given, { lazyConnect: true }), isRefusal);
   });
 });
+
+it('a password among several Sentinels is ignored with a warning that does not show it', (t) => {
+  const warn = t.mock.method(process, 'emitWarning', () => {});
+  const expected = ['a.test', 'b.test'].map((host) => ({ host, port: 26379 }));
+  const sentinelsOf = (options) => new Redis({ ...options, lazyConnect: true }).options.sentinels;
+
+  for (const list of [
+    `a.test,b.test,password=${PASSWORD}`,
+    `a.test:26379,b.test:26379,ssl=False,Password=${PASSWORD}=,abortConnect=False`,
+    `a.test,password=a,${PASSWORD},b.test:26379`,
+    `password=${PASSWORD}:1,a.test:26379,b.test:26379`
+  ]) {
+    const env = { JAMBONES_REDIS_SENTINELS: list, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster' };
+    assert.deepEqual(sentinelsOf(optionsFromEnvironment(env)), expected, list);
+  }
+  for (const entry of [`password=${PASSWORD}`, { host: `password=${PASSWORD}` }])
+    assert.deepEqual(sentinelsOf({ sentinels: [entry, ...expected], name: 'mymaster' }), expected);
+
+  const warnings = warn.mock.calls.map((call) => call.arguments[0]).join('\n');
+  assert.match(warnings, /^JAMBONES_REDIS_SENTINELS .*password.*\noption sentinels .*password.*$/);
+  isClean(warnings, PASSWORD, 'the warnings');
+});

@@ -1,6 +1,7 @@
 'use strict';
 
 const { checkOptions, isUnset } = require('./check-options');
+const { hasPasswordSetting } = require('./configuration-error');
 const { parseArguments } = require('./connection-string');
 const { SOCKET_TIMEOUT, WAITS_FOR_ANSWER } = require('./deadlines');
 const { withoutEmptyValues } = require('./empty-values');
@@ -199,6 +200,12 @@ function readChoices(options) {
   choose('family', [0, 4, 6]);
 }
 
+/** @param {any} sentinel an entry of the option `sentinels` */
+function isPasswordEntry(sentinel) {
+  const host = sentinel?.host ?? sentinel;
+  return typeof host === 'string' && !host.includes('@') && hasPasswordSetting(host);
+}
+
 /**
  * @param {any} options
  * @returns {Array<{host: string, port: number}> | null}
@@ -216,7 +223,16 @@ function readSentinels({ sentinels, name }) {
     );
   }
 
-  return sentinels.map((sentinel, i) => {
+  return sentinels.flatMap((sentinel, i) => {
+    // ioredis passes over such an entry, and connects through the others.
+    if (isPasswordEntry(sentinel) && !sentinels.every(isPasswordEntry)) {
+      warnOnce(
+        'option sentinels has a password in place of a host; that entry is ignored',
+        'REDIS_OPTION_IGNORED'
+      );
+      return [];
+    }
+
     const { host, port } = typeof sentinel === 'string' ? parseArguments([sentinel]) : (sentinel ?? {});
     const isBlank = !host || (typeof host === 'string' && host.trim() === '');
     return {

@@ -2,6 +2,7 @@
 
 const { isIPv6 } = require('node:net');
 const { ConfigurationError, hasPasswordSetting, looksLikeKeyMaterial } = require('../configuration-error');
+const { warnOnce } = require('../lenient-option');
 const { BARE_IPV6, parsePort, splitAddress } = require('./address');
 const { readPassword } = require('./password');
 const { MISSING_VALUE_WORD, cleanValue, omitUndefined, quoteMasked, word } = require('./read');
@@ -64,14 +65,37 @@ function entriesOf(list) {
 }
 
 /**
+ * Reads a list that contains `password=`. With one address, it is Azure's connection string, and is refused. With
+ * several, it is a list of Sentinels, with which realtimedb-helpers connects.
+ * @param {string} list
+ * @returns {string[]}
+ */
+function entriesBesidePassword(list) {
+  const entries = entriesOf(list.replace(/\s*=/g, '='));
+  const passwordAt = entries.findIndex(hasPasswordSetting);
+  // A later entry without a port may be a part of the password.
+  const addresses = entries.filter(
+    (entry, i) => !entry.includes('=') && (i < passwordAt || /:\d+$/.test(entry))
+  );
+  if (addresses.length < 2) throwInvalidEntry(list, LIST_FORMAT_ADVICE);
+
+  warnOnce(
+    `${SENTINELS} contains a password, which is ignored, as are later entries without a port`,
+    'REDIS_OPTION_IGNORED'
+  );
+  return addresses;
+}
+
+/**
  * @param {string} raw
  * @returns {{ host: string, port: number }[]}
  */
 function parseSentinels(raw) {
   const list = cleanValue(raw);
-  // A password may contain a comma, so single entries must not be quoted in an error.
-  if (list.includes('@') || hasPasswordSetting(list)) throwInvalidEntry(list, LIST_FORMAT_ADVICE);
-  const entries = MISSING_VALUE_WORD.test(list) ? [] : entriesOf(list);
+  // A password before an `@` may contain a comma, so single entries must not be quoted in an error.
+  if (list.includes('@')) throwInvalidEntry(list, LIST_FORMAT_ADVICE);
+  const split = hasPasswordSetting(list) ? entriesBesidePassword : entriesOf;
+  const entries = MISSING_VALUE_WORD.test(list) ? [] : split(list);
   // Pieces of a key or a certificate may look like host names.
   if (list.includes('-----') || entries.some(looksLikeKeyMaterial))
     throwInvalidEntry('***', LIST_FORMAT_ADVICE);
