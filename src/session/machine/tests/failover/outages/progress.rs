@@ -24,6 +24,8 @@ const NEW_SENTINEL_WAIT_MS: Millis = 10_000;
 const RESTART_MS: Millis = 1_000;
 /// It forgets a discovered Sentinel that has been unreachable for this long.
 const FORGET_MS: Millis = 60_000;
+/// After that, it needs another poll and a new connection to return to its master.
+const RETURN_MS: Millis = 2_000;
 /// An attempt to connect to a hung node fails after this time.
 const DIAL_MS: Millis = 10_100;
 
@@ -41,7 +43,7 @@ pub enum Exemption {
     /// one of another deployment (seed 424).
     DistrustsAll,
     /// The client returns from another deployment only after a minute, because the unreachable Sentinels that it has
-    /// discovered there count against the majority of its own (seed 62452000).
+    /// discovered there count against the majority of its own (seeds 62452000 and 7000657).
     LateReturn,
     /// The Sentinels have restarted with a lower epoch, and the client first finishes its attempt to reach the hung
     /// master of the higher one (seed 5014597).
@@ -59,6 +61,8 @@ pub struct Progress {
     exemption: Option<Exemption>,
     /// When none of its own Sentinels last reported the client's master.
     unreported_at: Option<Millis>,
+    /// When the client last knew the unreachable Sentinels of another deployment.
+    knew_foreign_peers_at: Option<Millis>,
     /// The highest epoch that its own Sentinels have had.
     highest_epoch: u64,
     pub used_exemptions: BTreeSet<Exemption>,
@@ -92,6 +96,9 @@ impl Progress {
         };
         if !world.sentinels.iter().any(reports_own) {
             self.unreported_at = Some(world.now);
+        }
+        if FOREIGN_PEERS.iter().any(|&id| world.id_in_view(id).is_some()) {
+            self.knew_foreign_peers_at = Some(world.now);
         }
 
         if let Some(is_foreign) = world.view.named().map(|it| *it == node(FOREIGN))
@@ -187,8 +194,8 @@ impl Progress {
             return Ok(());
         }
 
-        let knows_its_sentinels = FOREIGN_PEERS.iter().any(|&id| world.id_in_view(id).is_some());
-        if !knows_its_sentinels || is_after(FORGET_MS + MAX_WAIT_MS) {
+        let is_outvoted = self.knew_foreign_peers_at.is_some_and(|at| submitted <= at + RETURN_MS);
+        if !is_outvoted || is_after(FORGET_MS + MAX_WAIT_MS) {
             return Err(format!("{id} went to another deployment"));
         }
         self.used_exemptions.insert(Exemption::LateReturn);
