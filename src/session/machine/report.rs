@@ -12,12 +12,12 @@ const MAX_REPORT_AGE_MS: Millis = 60_000;
 
 impl Machine {
     /// Returns the current report, or starts one. An old report without a lost connection belongs to a failover that
-    /// never happened, and is dropped.
+    /// never happened, and is dropped, unless the master has been silent since.
     pub(super) fn report(&mut self, now: Millis) -> &mut FailoverReport {
         let is_stable = self.is_stable();
-        self.report.take_if(|report| {
-            is_stable && report.latest().is_some_and(|at| now > at + MAX_REPORT_AGE_MS)
-        });
+        let silent = self.connection.as_ref().map_or(0, |connection| connection.silence.length());
+        let is_outdated = |at| now > at + MAX_REPORT_AGE_MS.max(silent);
+        self.report.take_if(|report| is_stable && report.latest().is_some_and(is_outdated));
         self.actions.extend(self.report.is_none().then_some(Action::BeginReport));
         self.report.get_or_insert_default()
     }

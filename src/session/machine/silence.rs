@@ -47,6 +47,11 @@ impl Silence {
         self.stage == Stage::Suspected
     }
 
+    /// How long the silence has lasted, or 0 until the client has warned of it.
+    pub(super) fn length(&self) -> Millis {
+        self.warned_at.unwrap_or(0)
+    }
+
     /// True if the server does not reply on a second connection either.
     pub(super) fn has_failed_check(&self) -> bool {
         self.is_suspect() && self.pause > 0

@@ -7,7 +7,7 @@ use crate::error::Error;
 use crate::outbox::Notice;
 use crate::sentinel::{Answer, Listed, PeerReport, SentinelEvent};
 use crate::session::actions::Action;
-use crate::tests::support::{UP, known_as, reports, sentinel};
+use crate::tests::support::{UP, known_as, reports, sentinel, tick};
 
 #[test]
 fn a_sentinel_with_two_addresses_has_one_vote() {
@@ -277,5 +277,23 @@ fn a_failover_does_not_count_from_an_earlier_alarm() {
             harness.finds(2, Role::Master);
             assert!(harness.reports(|it| it.moments[0].at >= since), "{end:?}, sign {first_sign}");
         }
+    }
+}
+
+#[test]
+fn a_failover_counts_from_an_old_alarm_only_if_the_master_has_been_silent_since() {
+    for (silent, counts) in [(73_000, true), (30_000, false)] {
+        let mut harness = Harness::serving();
+        let generation = harness.machine.generation;
+        harness.wait(5_000);
+        harness.event(0, SentinelEvent::Down);
+        let alarm = harness.now;
+        harness.now += 70_000;
+        harness.input(tick(silent));
+
+        harness.input(Input::ConnectionClosed(generation, "reset".into()));
+        harness.event(1, SentinelEvent::Switched { from: node(1), to: node(2) });
+        harness.finds(2, Role::Master);
+        assert!(harness.reports(|it| (it.moments[0].at == alarm) == counts), "{silent} ms");
     }
 }
