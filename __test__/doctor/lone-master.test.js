@@ -38,6 +38,11 @@ describe("the precaution to copy the other nodes' data", () => {
       stopReplicas(facts);
       Object.assign(facts.nodes[0], { role: undefined, replicas: undefined });
     },
+    'the replicas are stopped, and the master refuses the login': (facts) => {
+      stopReplicas(facts);
+      const reach = { ok: false, ms: 1, code: 'WRONGPASS', message: 'WRONGPASS invalid password' };
+      facts.nodes[0] = { address: facts.nodes[0].address, expected: 'master', reach, denied: [], unseen: [] };
+    },
     'the Sentinels have forgotten the replicas': (facts) => {
       breakLinks(facts);
       facts.nodes.splice(1);
@@ -54,16 +59,21 @@ describe("the precaution to copy the other nodes' data", () => {
     });
   }
 
-  it('keeps that place whatever else is wrong', () => {
-    for (const [title, [change]] of Object.entries({ ...NODE_CASES, ...SENTINEL_CASES })) {
-      const facts = healthyFacts();
-      change(facts);
-      const [master] = facts.nodes;
-      if (master?.expected !== 'master' || master.role !== 'master' || !master.reach.ok) continue;
-      breakLinks(facts);
-      assertCautionsOnce(facts, title);
-    }
-  });
+  for (const [condition, app] of Object.entries({
+    'whatever else is wrong': undefined,
+    'if failures are reported as warnings': { pid: 1, blindSpots: [{ text: 'hidden', advice: 'Set it.' }] }
+  })) {
+    it(`keeps that place ${condition}`, () => {
+      for (const [title, [change]] of Object.entries({ ...NODE_CASES, ...SENTINEL_CASES })) {
+        const facts = { ...healthyFacts(), app };
+        change(facts);
+        const [master] = facts.nodes;
+        if (master?.expected !== 'master' || master.role === 'replica') continue;
+        breakLinks(facts);
+        if (!runChecks(facts).some(({ isFirst }) => isFirst)) assertCautionsOnce(facts, title);
+      }
+    });
+  }
 
   it('links to a step of the page', () => {
     const facts = healthyFacts();

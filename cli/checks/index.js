@@ -68,8 +68,9 @@ function runChecks(facts, planned) {
     ...checkRoundTrips(facts),
     ...checkClocks(facts)
   );
-  const advised = withLoneMaster(facts, withMissingMaster(facts, withMigration(facts, findings)));
-  return withBlindSpots(facts, advised);
+  const advised = withMissingMaster(facts, withMigration(facts, findings));
+  // The place of the precaution depends on the final levels.
+  return withLoneMaster(facts, withBlindSpots(facts, advised));
 }
 
 /**

@@ -7,6 +7,7 @@ const { isLost, isSameProcess, onlineReplicas } = require('../facts/server-state
 const { RECOVERY_PAGE } = require('./commands');
 const { mayChangeServers } = require('./missing-master');
 const { worstFirst } = require('./order');
+const { stoppedMaster } = require('./stopped-master');
 
 /** @import { Facts } from '../facts/types' */
 /** @import { Finding, FindingId } from './types' */
@@ -16,16 +17,17 @@ const PRECAUTION =
   "As a precaution, first save and copy the other nodes' data " +
   `(only this step: ${RECOVERY_PAGE}#2-save-and-copy-the-data).`;
 
-/** @type {FindingId[]} their advice restores a link, which is harmless only while there is no master */
-const RESTORING_A_LINK = ['cannot-rejoin', 'wait-replicas-not-met'];
+/** @type {FindingId[]} their advice can restore a link, which is harmless only while there is no master */
+const RESTORING_A_LINK = ['cannot-rejoin', 'no-password', 'password-not-needed', 'wait-replicas-not-met'];
 
 /**
  * @param {Facts} facts
- * @returns {string | undefined} why the Sentinels' master, which replies, may lack the data of another node
+ * @returns {string | undefined} why the Sentinels' master, which is running, may lack the data of another node
  */
-function doubtAboutMaster({ nodes, sentinels }) {
+function doubtAboutMaster(facts) {
+  const { nodes, sentinels } = facts;
   const master = nodes.find(({ expected }) => expected === 'master');
-  if (!master || !(master.reach.ok || master.loading) || master.role === 'replica') return undefined;
+  if (!master || stoppedMaster(facts) || master.role === 'replica') return undefined;
 
   if (nodes.some((node) => node.role === 'master' && !isSameProcess(node, master)))
     return 'There are two masters';
