@@ -28,6 +28,7 @@ const SCENARIOS = [
   ['the append-only file lacks what the memory has', 'restored from a copy'],
   ['the master is empty, and its replicas are stopped', 'restored from a copy'],
   ...longOnly(
+    ['no node has any data', 'newest data'],
     ['SAVE replaces the only good snapshot', 'restored from a copy'],
     ['the master is outdated, and its replicas have a wrong masterauth', 'restored from a copy'],
     ['there are two masters', 'restored from a copy']

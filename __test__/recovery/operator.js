@@ -16,6 +16,7 @@ const { blocksOf, paste, pasteOnAll, sectionOf } = require('./shell');
 
 const PRECAUTION = /recovery\.md#2-/;
 const LINKED = /master_link_status:up/;
+const USE_SNAPSHOT = `sed -i 's/^appendonly yes/appendonly no/' "$NODE_FILE"`;
 /** Stands for the minute that the quick way waits. */
 const QUICK_WAY_MS = 20_000;
 
@@ -58,7 +59,7 @@ async function stopServers(hosts) {
   await pasteOnAll(hosts, blocksOf('1.')[0]);
   await save(hosts, '2.');
   await save(hosts, '3.');
-  await pasteOnAll(hosts, blocksOf('3.')[1]);
+  assert.equal((await pasteOnAll(hosts, blocksOf('3.')[1])).join(''), '');
 }
 
 /** @param {Host} host */
@@ -162,12 +163,16 @@ async function takeQuickWay(deployment) {
 async function restoreCopy({ hosts, shape }, { host, folder, appendOnly }) {
   const [list, restore] = blocksOf('Choose again');
   await stopServers(hosts);
-  const listing = await paste(host, blocksOf('4.')[0] + list);
-  assert.match(listing.split(`${folder}\n`)[1], /^(?:\[|\d{4}-)/);
+  const needsSnapshot = shape.appendOnly && !appendOnly;
+  if (needsSnapshot) await paste(host, USE_SNAPSHOT);
+
+  const listing = await paste(host, blocksOf('4.')[0] + list + restore);
+  assert.match(listing, /COPY: parameter/, 'nothing is restored until the operator has chosen a copy');
+  assert.match(listing.split(`${folder}\n`)[1], appendOnly ? /^\d{4}-/ : /^\[/);
   assert.equal(await paste(host, `COPY=${folder}\n${restore}`), '');
 
-  const needsSnapshot = shape.appendOnly && !appendOnly;
-  if (needsSnapshot) await paste(host, `sed -i 's/^appendonly yes/appendonly no/' "$NODE_FILE"`);
+  // The node's file is in its data folder, so the copy has replaced it.
+  if (needsSnapshot) await paste(host, USE_SNAPSHOT);
   await nameMaster(hosts, host);
   await startServers(hosts, host);
   if (!needsSnapshot) return;

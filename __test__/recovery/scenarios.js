@@ -69,6 +69,8 @@ const SCENARIOS = {
     }
   },
 
+  'no node has any data': { play: (_, hosts) => Promise.all(hosts.map(eraseDisk)) },
+
   'the newest snapshot is damaged': {
     appendOnly: false,
     async play(history, [a, b, c]) {
