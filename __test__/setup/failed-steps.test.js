@@ -116,6 +116,9 @@ it('servers.sh ends at the first proxy that it breaks', { skip: noProxy }, async
   assert.match(await site.sh(install, 1), ENDED);
   assert.equal(await site.sh('redis-cli -p 6390 ping'), 'PONG');
 
+  // By hand, every failure has the exit code 1.
+  await site.sh('sh proxy/proxy.sh install', 1);
+
   // A proxy that was broken before does not hold up the others.
   assert.match(await site.sh(install, 1), /10\.0\.0\.5: proxy/);
 });

@@ -8,7 +8,7 @@ FOLDER=/etc/jambonz-redis-proxy
 PROGRAM=/usr/sbin/haproxy
 MIN_VERSION=2.6
 PORT=6390
-# The exit code if a proxy that led to the master no longer does. servers.sh then changes no further host.
+# servers.sh runs install --rolling, which has this exit code if a proxy that led to the master no longer does.
 NOT_JOINED=5
 FILES='haproxy.cfg haproxy.lua ca.crt proxy.sh'
 cd "$(dirname "$0")"
@@ -63,7 +63,7 @@ reload() {
   fail "The proxy still runs with its previous configuration. See journalctl -u redis-proxy."
 }
 
-install_proxy() {
+install_proxy() { # OPTION
   [ "$(getenforce 2>/dev/null)" != Enforcing ] ||
     fail "Nothing was changed. SELinux is enforcing, and its policy for HAProxy does not allow these ports and files. Run HAProxy with haproxy.cfg in a container on the host network instead."
   provide_program
@@ -71,7 +71,7 @@ install_proxy() {
   (umask 077 && sed "s|$FOLDER|$PWD|" haproxy.cfg >check.cfg)
   $PROGRAM -c -V -f check.cfg >/dev/null || fail "haproxy.cfg is invalid. A running proxy keeps its configuration."
   rm check.cfg
-  if reaches_master; then trap '[ $? = 0 ] || reaches_master || exit $NOT_JOINED' EXIT; fi
+  if [ "$1" = --rolling ] && reaches_master; then trap '[ $? = 0 ] || reaches_master || exit $NOT_JOINED' EXIT; fi
   install -d -m 700 $FOLDER
   for file in $FILES; do
     cmp -s "$file" "$FOLDER/$file" && continue
@@ -96,7 +96,7 @@ install_proxy() {
 
 [ "$(id -u)" = 0 ] || fail "Run this as root."
 case ${1:-} in
-install) install_proxy ;;
+install) install_proxy "${2:-}" ;;
 stop) systemctl disable --quiet --now redis-proxy ;;
 *) fail "usage: proxy.sh install|stop" ;;
 esac

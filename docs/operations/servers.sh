@@ -98,7 +98,7 @@ perform() { # ACTION HOST
   install) upload_server "$2" 'install --checked-later' && installed="$installed $2" ;;
   proxy)
     proxy_hosts | grep -qxF "$2" || echo "$2" >>proxies
-    tar -C proxy -chf - . | run_uploaded "$2" proxy.sh install
+    tar -C proxy -chf - . | run_uploaded "$2" proxy.sh 'install --rolling'
     ;;
   stop-proxy)
     ssh -n "$2" sudo sh /etc/jambonz-redis-proxy/proxy.sh stop || return
