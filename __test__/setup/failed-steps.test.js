@@ -94,6 +94,15 @@ for (const { name, option, data, nodePid, sentinelPid } of SUPERVISORS) {
       assert.equal(await site.sh(`cli -h ${SECOND} exists last; cli -h ${LAST} exists last`), '0 1');
     });
 
+    it('leaves a file that root has added readable for Redis', { skip: noSite }, async (t) => {
+      const site = await Site.installed(t, option);
+      const seenByNode = option ? '/etc/redis' : `${INSTALLED}/redis`;
+      await site.sh(`ssh ${LAST} 'cd ${INSTALLED}/redis; echo hz 11 > own.conf
+          echo include ${seenByNode}/own.conf >> redis.conf'
+        ./servers.sh install ${LAST}; ./servers.sh restart ${LAST}`);
+      assert.equal(await site.sh(`cli -h ${LAST} config get hz`), 'hz 11');
+    });
+
     it('keeps the files private if the folder has lost its modes', { skip: noSite }, async (t) => {
       const site = await Site.installed(t, option);
       const findOpenUploads = 'find /tmp -maxdepth 1 -name "tmp.*" -perm /077 >> /run/open-uploads';

@@ -356,12 +356,13 @@ END
     fail "This server has version $version, and could not load the data of the master, which has $needed. Upgrade $PACKAGE, or the image in compose.yaml."
 }
 
-# A copy of the deployment folder may have lost its modes.
+# A copy of the deployment folder may have lost its modes. A file of another owner, such as an ACL file that root has
+# added, keeps its mode, because Redis could not read it otherwise. Its folder protects it.
 make_private() { # FOLDER
-  chmod 700 "$1/redis" "$1/sentinel"
   [ ! -f "$1/compose.yaml" ] || chmod 600 "$1/compose.yaml"
+  chmod o= "$1/redis" "$1/sentinel"
   # A running server's temporary file may vanish meanwhile.
-  chmod -fR u=rwX,go= "$1/redis" "$1/sentinel" || true
+  find -H "$1/redis" "$1/sentinel" -user "$OWNER" ! -type l -exec chmod -f u=rwX,go= {} + || true
 }
 
 install_configuration() {
@@ -369,9 +370,9 @@ install_configuration() {
   rm -rf $FOLDER/new $FOLDER/sentinel
   install -d -m 700 $FOLDER/new
   cp -R redis sentinel $FOLDER/new
-  make_private $FOLDER/new
   use_current_master $FOLDER/new
   chown -R "$OWNER" $FOLDER/new
+  make_private $FOLDER/new
   # The server counts as installed once the folder redis is in place.
   mv $FOLDER/new/sentinel $FOLDER/new/redis $FOLDER
   rmdir $FOLDER/new
