@@ -17,6 +17,19 @@ it('systemd sets no limit on the time for which a node loads', () => {
   assert.match(template('redis-node.service'), /^\[Service]$[^[]*^TimeoutStartSec=infinity$/m);
 });
 
+it('servers.sh waits for a node that loads, but not for one that hangs', { skip: noSite }, async (t) => {
+  const site = await Site.installed(t);
+  await site.sh(`seq 50 | sed "s/.*/set & $(openssl rand -hex 1024)/" | cli -h ${FIRST}; ${write(FIRST)}
+    ssh ${LAST} 'cd ${INSTALLED}; echo NODE_START_SECONDS=2 >> server.env
+      printf "key-load-delay 100000\\nloading-process-events-interval-bytes 1024\\n" >> redis/redis.conf'
+    ./servers.sh restart ${LAST}`);
+
+  await site.sh(`ssh ${LAST} 'mkdir /run/hung; echo PATH=/run/hung:$PATH >> ${INSTALLED}/server.env'
+    printf '#!/bin/sh\\ncase "$*" in restart* | *--now*) exec sleep 90 ;; esac; exec /usr/bin/systemctl "$@"' |
+      ssh ${LAST} 'cat > /run/hung/systemctl; chmod +x /run/hung/systemctl'`);
+  assert.match(await site.sh(`timeout 60 ./servers.sh restart ${LAST}`, 1), /has not told systemd/);
+});
+
 for (const { name, option, data, nodePid, sentinelPid } of SUPERVISORS) {
   /** A folder takes the name of the node's temporary file. */
   const preventSaving = (host) => `ssh ${host} 'mkdir ${data}/temp-$(cat ${nodePid}).rdb'`;

@@ -21,6 +21,7 @@ MIN_VERSION=6.2
 # During a migration, each TLS port is this far above its plain-text port.
 TLS_ABOVE=100
 SYNC_TIMEOUT_SECONDS=300
+NODE_START_SECONDS=90
 SENTINEL_START_SECONDS=30
 # A Sentinel in TILT mode waits for 30 s.
 TAKE_OVER_SECONDS=45
@@ -49,6 +50,17 @@ setting() { sed -n "s/^$2 //p" "$1" | tr -d '"' | tail -n 1; } # FILE NAME
 
 unit_of() { if [ "$1" = redis ]; then echo redis-node; else echo redis-watch; fi; }
 
+# The node's unit has no time limit for its start, so this waits for longer only while the node loads its data.
+start_unit() { # redis|sentinel
+  [ "$1" = redis ] || { systemctl enable --quiet --now redis-watch; return; }
+  until timeout --foreground $NODE_START_SECONDS systemctl enable --quiet --now redis-node; do
+    [ $? = 124 ] || return 1
+    if query_node PING | grep -q ^LOADING || control is-running redis; then continue; fi
+    echo "The data node has not told systemd that it is ready. See journalctl -u redis-node." >&2
+    return 1
+  done
+}
+
 control() { # start|stop|restart|disable|is-running redis|sentinel
   if uses_compose; then
     case $1 in
@@ -60,10 +72,10 @@ control() { # start|stop|restart|disable|is-running redis|sentinel
     esac
   else
     case $1 in
-    start) systemctl enable --quiet --now "$(unit_of "$2")" ;;
+    start) start_unit "$2" ;;
     stop) systemctl stop "$(unit_of "$2")" ;;
     disable) systemctl disable --quiet --now "$(unit_of "$2")" ;;
-    restart) systemctl enable --quiet "$(unit_of "$2")" && systemctl restart "$(unit_of "$2")" ;;
+    restart) systemctl enable --quiet "$(unit_of "$2")" && control stop "$2" && start_unit "$2" ;;
     is-running) systemctl is-active --quiet "$(unit_of "$2")" ;;
     esac
   fi
