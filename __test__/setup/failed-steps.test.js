@@ -58,6 +58,22 @@ for (const { name, option, data, nodePid, sentinelPid } of SUPERVISORS) {
       });
     }
 
+    it('starts after a normal stop, although the replicas missed a restore', { skip: noSite }, async (t) => {
+      const site = await Site.installed(t, option);
+      await site.sh(`./servers.sh backup-data ~/data.rdb
+        head -c 1000000 /dev/zero | cli -h ${FIRST} -x set large; ${write(FIRST)}
+        for host in ${SECOND} ${LAST}; do cli -h $host config set masterauth wrong; done
+        ./servers.sh restore-data ~/data.rdb; ./servers.sh stop; ./servers.sh install`);
+      assert.equal(await site.sh(`cli -h ${LAST} exists large`), '0');
+    });
+
+    it('starts after a normal stop if no node saves', { skip: noSite }, async (t) => {
+      const site = await Site.installed(t, option);
+      await site.sh(`cli -h ${FIRST} save; ${write(FIRST)}; cli -h ${LAST} save
+        for host in ${SERVERS.join(' ')}; do cli -h $host config set save ''; cli -h $host config rewrite; done
+        ./servers.sh stop; ./servers.sh install`);
+    });
+
     it('restarts a replica that cannot save, but not such a master', { skip: noSite }, async (t) => {
       const site = await Site.installed(t, option);
       assert.match(await site.sh(`${preventSaving(LAST)}; ./servers.sh restart ${LAST}`), /without saving/);

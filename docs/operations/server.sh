@@ -62,6 +62,7 @@ start_unit() { # redis|sentinel
 }
 
 control() { # start|stop|restart|disable|is-running redis|sentinel
+  case "$1 $2" in *'start redis') rm -f $FOLDER/saved-at-stop ;; esac
   if uses_compose; then
     case $1 in
     # After a change of compose.yaml, `up` would restart a running master without a hand-over.
@@ -207,14 +208,21 @@ saves_at_stop() {
 
 snapshot_version() { tool stat -c '%i %y' "/$data/$snapshot" </dev/null 2>/dev/null || true; }
 
-# systemd and Docker kill a node that cannot save, and report success. Sets is_saved.
+# systemd and Docker kill a node that cannot save, and report success. Sets is_saved. Until the next start, the file
+# saved-at-stop identifies the snapshot that has all of the node's writes.
 stop_node() { # COMMAND...
   is_saved=true
   saves_at_stop || { "$@"; return; }
   locate_snapshot current
   previous=$(snapshot_version)
+  rm -f saved-at-stop || true
   "$@" || return
-  [ "$(snapshot_version)" = "$previous" ] || return 0
+  latest=$(snapshot_version)
+  if [ "$latest" != "$previous" ]; then
+    (umask 077 && echo "$latest" >saved-at-stop) || true
+    return
+  fi
+
   is_saved=false
   echo "WARNING: The data node has stopped without saving $data/$snapshot. Check its log, and the free space on its disk." >&2
 }
@@ -593,6 +601,8 @@ print_status() {
     locate_snapshot configured
     echo "node-stopped $(describe_snapshot)"
     if [ -n "$(configured save)" ] && in_data "[ ! -s \"\$1\" ]" </dev/null 2>/dev/null; then echo no-snapshot; fi
+    if [ -s saved-at-stop ] && [ "$(cat saved-at-stop)" = "$(snapshot_version)" ]; then echo saved-at-stop; fi
+    if grep -q '^save ' redis/redis.conf && [ -z "$(configured save)" ]; then echo never-saves; fi
     if starts_as_master; then echo stopped-as-master; fi
     [ "$(setting redis/redis.conf appendonly)" != yes ] || echo append-only
   # The Sentinels discover a node only after it has loaded its data, and do not list one that is not announced.

@@ -131,20 +131,24 @@ replace_master() { # HOST PORT
 }
 
 # Prints the stopped servers whose snapshots continue the history of the master's snapshot. A missing offset is unknown,
-# but a master without a snapshot starts empty.
+# but a master without a snapshot starts empty. If neither node saves, their snapshots are left over from a backup or a
+# synchronization.
 #
 # A master gets a new replication id when it starts or is promoted, and may not have saved since. So another id counts
-# too if a replica has saved it later, unless a second replica shows that the master's id was still in use.
+# too if a replica has saved it later, unless the master saved when it stopped, or a second replica still had its id.
 saved_ahead_of() { # MASTER
   awk -v master="$1" '
     function saved_later(host) { return host != master && !(host in was_master) && time[host] >= time[master] + 0 }
     $2 == "node-stopped" && NF > 2 { offset[$1] = $3; id[$1] = $4; time[$1] = $5 }
     $2 == "no-snapshot" && $1 == master { offset[$1] = 1 }
     $2 == "stopped-as-master" { was_master[$1] = 1 }
+    $2 == "saved-at-stop" && $1 == master { is_id_current = 1 }
+    $2 == "never-saves" { never_saves[$1] = 1 }
     END {
       if (!(master in offset)) exit
       for (host in offset) if (id[host] == id[master] && saved_later(host)) is_id_current = 1
       for (host in offset) {
+        if (never_saves[master] && never_saves[host]) continue
         is_same_history = id[host] == id[master] || (saved_later(host) && !is_id_current)
         if (is_same_history && offset[host] > offset[master]) print host
       }
