@@ -11,11 +11,14 @@ const { positionOf, selectedReplica, waitForPromotion } = require('./promotion')
 /** @typedef {import('../connection/instance').Instance} Instance */
 /** @typedef {import('./pause').Pause} Pause */
 /** @typedef {import('./promotion').Promotion} Promotion */
+/** @typedef {import('./promotion').Position} Position */
 
 const POLL_INTERVAL_MS = 50;
 /** Commands from a Sentinel that has died may still arrive for this long. */
 const LATE_COMMANDS_MS = 1000;
 const CATCH_UP_TIMEOUT_MS = 2000;
+/** How long writes stay paused for an announced master that does not reply. */
+const ROLE_TIMEOUT_MS = 6000;
 
 /**
  * @param {string[]} notes
@@ -31,17 +34,22 @@ function noteLoss(notes, cause) {
  * was hung, the promotion may have been undone meanwhile, and is repeated.
  * @param {Topology} topology
  * @param {Instance} selected
- * @param {{pause: Pause, extraMs: number}} context
+ * @param {{pause: Pause, paused?: Position, extraMs: number}} context `paused` is set if the first pause still lasts
  * @returns {Promise<Promotion | undefined>} undefined unless the node confirms that it is a master
  */
-async function completeFailover({ master }, selected, { pause, extraMs }) {
-  const { role } = await roleOf(selected);
+async function completeFailover({ master }, selected, { pause, paused, extraMs }) {
+  // Whatever the old master accepts after the announcement is lost.
+  if (!paused) {
+    await pause.begin();
+    paused = await positionOf(master);
+  }
+  const { offset } = paused;
+
+  const role = await until(async () => (await roleOf(selected)).role, ROLE_TIMEOUT_MS, POLL_INTERVAL_MS);
   if (!role) return undefined;
 
-  await pause.begin();
-  const paused = await positionOf(master);
   if (role === 'slave') {
-    await until(async () => (await roleOf(selected)).offset >= paused.offset, CATCH_UP_TIMEOUT_MS);
+    await until(async () => (await roleOf(selected)).offset >= offset, CATCH_UP_TIMEOUT_MS);
     if (
       !(await until(() => tryCall(selected, 'replicaof', 'no', 'one'), CATCH_UP_TIMEOUT_MS, POLL_INTERVAL_MS))
     )
@@ -50,8 +58,9 @@ async function completeFailover({ master }, selected, { pause, extraMs }) {
     await tryCall(selected, 'config', 'rewrite');
   }
 
+  // It is too late for a rollback, so each reason for one is reported as a loss.
   const loss = await waitForPromotion(selected, paused, extraMs).catch(({ message }) => message);
-  return { promoted: selected, offset: paused.offset, loss };
+  return { promoted: selected, offset, loss };
 }
 
 /**
@@ -77,6 +86,7 @@ async function undoPromotion({ master }, selected, notes) {
  * @param {Instance} context.leader
  * @param {Instance} [context.selected] undefined if the leader may select one later
  * @param {Pause} context.pause
+ * @param {Position} context.paused of the old master when that pause began
  * @param {number} context.timeoutMs the Sentinels' failover-timeout
  * @param {AbortSignal} context.signal
  * @param {(step: string) => void} context.log
@@ -84,11 +94,15 @@ async function undoPromotion({ master }, selected, notes) {
  * @param {number} context.extraMs by which timeouts are extended for distant servers
  * @returns {Promise<Promotion | undefined>} set if a replica has become the master after all
  */
-async function rollBack(topology, { leader, selected, pause, timeoutMs, signal, log, notes, extraMs }) {
+async function rollBack(
+  topology,
+  { leader, selected, pause, paused, timeoutMs, signal, log, notes, extraMs }
+) {
   const { master } = topology;
   const start = performance.now();
   let lastCommandsAt = start + LATE_COMMANDS_MS;
   let isResumed = false;
+  let hasWaitedForRole = false;
 
   for (;;) {
     // This is read first, so that the rest of the last round sees everything that the failover has done.
@@ -98,12 +112,15 @@ async function rollBack(topology, { leader, selected, pause, timeoutMs, signal, 
         noteLoss(notes, 'the Sentinels have selected a replica that this command cannot reach')
       );
     }
-    const isPromoted = selected && (await roleOf(selected)).role === 'master';
+    const role = selected && (await roleOf(selected)).role;
+    const isPromoted = role === 'master';
     const isAnnounced = selected && (await topology.reportedMasters()).includes(selected.address);
 
-    if (selected && isAnnounced) {
-      const promotion = await completeFailover(topology, selected, { pause, extraMs });
+    if (selected && isAnnounced && (role || !hasWaitedForRole)) {
+      const context = { pause, paused: isResumed ? undefined : paused, extraMs };
+      const promotion = await completeFailover(topology, selected, context);
       if (promotion) return promotion;
+      hasWaitedForRole = true;
     } else if (selected && isPromoted) {
       await undoPromotion(topology, selected, notes);
     }

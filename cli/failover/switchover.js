@@ -184,6 +184,7 @@ async function promote(topology, plan, pause, context) {
       ...context,
       selected,
       pause,
+      paused,
       extraMs,
       timeoutMs: failoverTimeout
     });
