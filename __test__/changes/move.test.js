@@ -56,6 +56,22 @@ describe('move passwords', { concurrency: 2 }, () => {
     assert.match(killed.text, /If this command is killed, run it again/);
   });
 
+  it('saves the restored password even if it then refuses', LONG, async (t) => {
+    const { deployment, old, file } = await rotating(t);
+    const [sentinel] = deployment.sentinels;
+    await moveWithFault(deployment, FINISH, 'SIGKILL', TEST_AT_SENTINEL);
+    await sentinel.cli('SENTINEL', 'FLUSHCONFIG');
+
+    // With this start time, the app's connection is older than the new passwords.
+    await connectApp(t, deployment, old);
+    const startedAt = Date.now() + 600_000;
+    fs.writeFileSync(file, JSON.stringify({ ...JSON.parse(deployment.read(file)), startedAt }));
+    assert.match((await deployment.move(FINISH)).text, /These logged in with the old password/);
+
+    await sentinel.restart();
+    assert.equal(await deployment.countAccepting(old), 6);
+  });
+
   it('names the server at which it cannot restore the old password', LONG, async (t) => {
     const { deployment } = await rotating(t);
     const { code, text } = await deployment.move(

@@ -178,6 +178,8 @@ async function restoreAppPasswords(folder, { nodes, sentinels }, { replacements 
   };
   await setPasswords(nodes, oldPasswords('redis'));
   await setPasswords(sentinels, oldPasswords('sentinel'));
+  // A server may have saved its configuration while the password was missing.
+  await saveConfiguration(nodes, sentinels);
 }
 
 /**
