@@ -160,6 +160,17 @@ describe('the steps of a migration', { concurrency: 2 }, () => {
     assert.equal(code, 0);
   });
 
+  it('forget resets no Sentinel unless a replica can be promoted', async (t) => {
+    const { deployment } = await running(t);
+    const [, ...replicas] = deployment.nodes;
+    for (const replica of replicas) await replica.cli('CONFIG', 'SET', 'replica-priority', 0);
+
+    const sent = [];
+    const { code, text } = await deployment.move('forget', (command) => sent.push(command));
+    assert.match(text, /Nothing was changed\. .*replica-priority 0/);
+    assert.deepEqual([code, sent.includes('sentinel reset mymaster')], [2, false]);
+  });
+
   it('are completed by a second run', LONG, async (t) => {
     const step = 'change, node: config rewrite';
     assert.equal((await migrationRound(t, 'request lost', step)).failed, step);

@@ -233,6 +233,30 @@ async function checkOldIsUnused(deployment) {
 }
 
 /**
+ * Refuses unless a replica can be promoted, and names the nodes that cannot.
+ * @param {Instance[]} nodes
+ * @param {Instance} master
+ */
+async function checkPriorities(nodes, master) {
+  const replies = await Promise.all(
+    nodes.map(({ client }) => client.call('config', 'get', 'replica-priority'))
+  );
+  const addresses = nodes.map(({ address }) => address);
+  const neverPromoted = addresses.filter((_, i) => replies[i][1] === '0');
+
+  const replicas = addresses.filter((address) => address !== master.address);
+  if (replicas.every((address) => neverPromoted.includes(address))) {
+    throw new Refusal(
+      'No failover is possible, because every replica has replica-priority 0. ' +
+        'Run CONFIG SET replica-priority 100 and CONFIG REWRITE on at least one of these:',
+      replicas
+    );
+  }
+  for (const address of neverPromoted)
+    say(`${address} has replica-priority 0, so the Sentinels never promote it.`);
+}
+
+/**
  * Makes the Sentinels forget the servers that have left: the old Redis, or a server that was replaced.
  * @type {Step}
  */
@@ -242,11 +266,8 @@ async function forget(deployment) {
   if (folder.old && (await deployment.tryConnect(folder.old)).instance) {
     throw new Refusal('Stop the old Redis first:', [toText(folder.old)]);
   }
-  for (const node of await deployment.connect(folder.servers)) {
-    const [, priority] = await node.client.call('config', 'get', 'replica-priority');
-    if (priority === '0') say(`${node.address} has replica-priority 0, so the Sentinels never promote it.`);
-  }
   await waitUntilLostReplicasAreDropped(master);
+  await checkPriorities(await deployment.connect(folder.servers), master);
 
   // The Sentinels are reset one at a time, so that a majority can always lead a failover.
   for (const sentinel of await deployment.connect(folder.sentinels)) {
