@@ -33,6 +33,13 @@ describe('a failover in which a step fails', { concurrency: 2 }, () => {
     });
   }
 
+  for (const step of ['checks, master: exec', 'checks, master: role']) {
+    it(`repeats a check whose connection is reset at "${step}"`, LONG, async (t) => {
+      const { failed, code, text } = await failoverRound(t, 'failover', 'request lost', step);
+      assert.deepEqual({ failed, code }, { failed: step, code: 0 }, text);
+    });
+  }
+
   it('claims no pause that a stalled master has not confirmed', LONG, async (t) => {
     const { code, text } = await failoverRound(t, 'failover', 'stall', 'failover, master: client pause');
     assert.doesNotMatch(text, /writes are paused at|and has all writes/);

@@ -16,6 +16,12 @@ const { approachBestStart } = require('./timing');
 /** @import { Context } from './run' */
 
 /**
+ * A check also fails if its connection is reset, which is no reason to refuse. So only a second failure counts.
+ * @param {() => Promise<void>} check
+ */
+const withRetry = (check) => check().catch(check);
+
+/**
  * @param {Prepared} prepared
  * @param {string} [to] the requested replica
  */
@@ -67,8 +73,8 @@ async function waitForStart(prepared, sentinels, context) {
       ? { leader: (await possibleLeaders(sentinels))[0], remainingMs: 0 }
       : await approachBestStart({ name, sentinels }, context);
 
-  await Promise.all([sleep(remainingMs), checkPermissions(prepared, context.to)]);
-  await checkRoles(prepared, leader, context.to);
+  await Promise.all([sleep(remainingMs), withRetry(() => checkPermissions(prepared, context.to))]);
+  await withRetry(() => checkRoles(prepared, leader, context.to));
   if (context.signal.aborted) throw new Error(INTERRUPTED);
   return leader;
 }
