@@ -15,6 +15,9 @@ const { approachBestStart } = require('./timing');
 /** @import { Prepared } from './prepare' */
 /** @import { Context } from './run' */
 
+/** A shorter time does not count as a wait. With `--to`, the wait for the priorities has come before. */
+const MIN_WAIT_MS = 500;
+
 /**
  * A check also fails if its connection is reset, which is no reason to refuse. So only a second failure counts.
  * @param {() => Promise<void>} check
@@ -67,13 +70,19 @@ async function checkRoles({ topology, plan }, leader, to) {
  */
 async function waitForStart(prepared, sentinels, context) {
   const { name, distantRttMs } = prepared.plan;
+  const start = performance.now();
   // The best start time cannot be hit with long round trips.
   const { leader, remainingMs } =
     distantRttMs > 0
       ? { leader: (await possibleLeaders(sentinels))[0], remainingMs: 0 }
       : await approachBestStart({ name, sentinels }, context);
 
-  await Promise.all([sleep(remainingMs), withRetry(() => checkPermissions(prepared, context.to))]);
+  // Without a wait, the permissions have just been checked, and another check could miss the best start time.
+  const hasWaited = context.to !== undefined || performance.now() - start > MIN_WAIT_MS;
+  await Promise.all([
+    sleep(remainingMs),
+    hasWaited && withRetry(() => checkPermissions(prepared, context.to))
+  ]);
   await withRetry(() => checkRoles(prepared, leader, context.to));
   if (context.signal.aborted) throw new Error(INTERRUPTED);
   return leader;
