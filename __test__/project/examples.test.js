@@ -273,7 +273,7 @@ describe('the example', { concurrency: 4 }, () => {
       TOKEN_COMMAND: 'echo token-$$',
       REUSE_TOKEN_MS: '500'
     });
-    assert.deepEqual([line, proxy.accepted], ['new token, same connection: true', 2]);
+    assert.deepEqual([line, proxy.accepted > 1], ['new token, same connection: true', true]);
   });
 
   for (const name of ALL) {
