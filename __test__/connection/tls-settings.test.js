@@ -291,6 +291,7 @@ describe('follows tls.setDefaultCACertificates() before the first client', { con
     code
   });
   const extra = { NODE_EXTRA_CA_CERTS: otherFile };
+  const damaged = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
   const PROCESSES = {
     'if it adds a CA to the store of OpenSSL': [
       withStore(setDefault(ca), { SSL_CERT_FILE: otherFile }),
@@ -300,6 +301,14 @@ describe('follows tls.setDefaultCACertificates() before the first client', { con
     'if it empties that store': [withStore(setDefault()), UNTRUSTED],
     'if it keeps only NODE_EXTRA_CA_CERTS': [withStore(setDefault(other), extra), UNTRUSTED],
     'if it is not called': [withStore('', extra), true],
+    'if it is not called, and the folder of that store is missing': [
+      withStore('', { SSL_CERT_DIR: `${folder}/missing` }),
+      true
+    ],
+    'if it empties a store with a damaged certificate': [
+      withStore(setDefault(), { SSL_CERT_FILE: saved('damaged.pem', `${ca}${damaged}`) }),
+      UNTRUSTED
+    ],
     'if it keeps only the bundled CAs': [
       { env: { NODE_EXTRA_CA_CERTS: caFile }, code: 'tls.setDefaultCACertificates(tls.rootCertificates)' },
       UNTRUSTED

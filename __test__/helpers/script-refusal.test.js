@@ -212,3 +212,8 @@ it('a stub of the client need not return a promise', async (t) => {
   const calls = [h.addKey('k', 'v'), h.deleteKey('k'), h.queryEphemeralGateways('10.0.0.1')];
   assert.deepEqual(await Promise.all(calls), ['OK', true, []]);
 });
+
+it('a counter works if its record can neither expire nor be deleted', async (t) => {
+  const { incrKey, logger } = await setUp(t, { args: ['user default on nopass ~* &* +@all -expire -del'] });
+  assert.deepEqual([await incrKey('n'), await incrKey('n'), logger.lines.error], [6, 7, []]);
+});
