@@ -181,9 +181,13 @@ describe('the steps of a migration', { concurrency: 2 }, () => {
     const { old } = deployment;
     const elsewhere = await redisFor(t);
     let hasWaited = false;
+    let demotion;
     const { code, text } = await deployment.move('lock --back', async (command, server) => {
       hasWaited ||= command.startsWith('sentinel replicas');
-      if (hasWaited && server === old) await old.cli('REPLICAOF', elsewhere.host, elsewhere.port);
+      if (!hasWaited || server !== old) return;
+      // The last commands can arrive after the test has stopped its servers, so this is sent only once.
+      demotion ??= old.cli('REPLICAOF', elsewhere.host, elsewhere.port);
+      await demotion;
     });
     await assert.rejects(askOnce({ port: old.port }, 'PING'), { code: 'NOAUTH' });
     assert.match(text, /is no longer the master/);
