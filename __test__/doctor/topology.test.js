@@ -5,6 +5,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { toObject } = require('../../scripts/servers/resp-client');
+const { commandProxiesFor } = require('../changes/command-proxy');
 const { at } = require('../failover/command-checks');
 const { complaints, examine } = require('../support/examine');
 const { proxiesFor, redisFor, sentinelsFor } = require('../support/fixtures');
@@ -97,13 +98,12 @@ describe('a wrong picture of the deployment', { concurrency: 3 }, () => {
   it('a replica turns to another master after the checks of failover', LONG, async (t) => {
     const starting = sentinelsFor(t, { replicas: 1, failoverTimeout: 5000 });
     const [deployment, other] = await Promise.all([starting, foreignMaster(t)]);
-    const { child, shows, ended } = startCommand(['failover', '--yes'], deployment.env);
-    await shows(/will be/);
-    child.kill('SIGSTOP');
-    await follow(deployment.replicas[0], other);
-    child.kill('SIGCONT');
+    // The checks are repeated until the request, so the replica changes while that is under way.
+    const proxies = await commandProxiesFor(t, deployment.sentinels, async (command) => {
+      if (command === `sentinel failover ${deployment.name}`) await follow(deployment.replicas[0], other);
+    });
 
-    const { code, text } = await ended;
+    const { code, text } = await startCommand(['failover', '--yes'], { ...deployment.env, ...proxies }).ended;
     assert.match(inOneLine(text), /was promoted with the data of another master/);
     assert.doesNotMatch(inOneLine(text), /has all writes/);
     assert.notEqual(code, 0);
