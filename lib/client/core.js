@@ -214,7 +214,11 @@ class Core {
 
   /** @returns {Watches} */
   #createWatches() {
-    return new Watches({ sink: () => this.#watchSink, deadline: this.deadline });
+    return new Watches({
+      sink: () => this.#watchSink,
+      deadline: this.deadline,
+      reportUnhandled: (reply) => this.reportUnhandled(reply)
+    });
   }
 
   #resetWatches() {

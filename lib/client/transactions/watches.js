@@ -31,6 +31,7 @@ const { bytesOf, snapshot } = require('../../connection/encode');
 const { MAX_TIMER_MS, MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../../connection/durations');
 const { conflictReplies } = require('./conflict-replies');
 const { ExecResults } = require('./exec-results');
+const { LostWatches } = require('./lost-watches');
 const { UnattributedUnwatches } = require('./unattributed-unwatches');
 const { findUnclaimed, markUnwatched } = require('./unclaimed-keys');
 const { UncountedWatches } = require('./uncounted-watches');
@@ -97,9 +98,6 @@ function keyNamesOf(commands) {
   return [...new Set(commands.flatMap(namesIn))];
 }
 
-/** @param {Argument[][]} commands @returns {string} the same text for the same commands */
-const fingerprintOf = (commands) => JSON.stringify(commands.map((args) => args.map(bytesOf)));
-
 /**
  * Keeps the watches of all callers of a client.
  *
@@ -110,6 +108,7 @@ const fingerprintOf = (commands) => JSON.stringify(commands.map((args) => args.m
 class Watches {
   #sink;
   #deadline;
+  #reportUnhandled;
   /**
    * The watched keys, indexed by their bytes.
    * @type {Map<string, WatchedKey>}
@@ -130,12 +129,7 @@ class Watches {
   #waits = new Set();
   /** The number of WATCH commands that have not resolved yet. */
   #unresolved = 0;
-  /**
-   * The fingerprints of the watched transactions that were rejected without being queued, since the last WATCH or
-   * UNWATCH. Their watches have ended, so they conflict if they are repeated.
-   * @type {Set<string>}
-   */
-  #rejected = new Set();
+  #lost = new LostWatches();
   #uncounted = new UncountedWatches();
   #unwatches = new UnattributedUnwatches();
   #results = new ExecResults();
@@ -155,10 +149,12 @@ class Watches {
    * @param {object} client
    * @param {() => import('../routing/sinks').CommandSink} client.sink returns the current destination of commands
    * @param {number} client.deadline the default deadline of a command
+   * @param {import('../core').Core['reportUnhandled']} client.reportUnhandled
    */
-  constructor({ sink, deadline }) {
+  constructor({ sink, deadline, reportUnhandled }) {
     this.#sink = sink;
     this.#deadline = deadline;
+    this.#reportUnhandled = reportUnhandled;
   }
 
   /** Makes the waiting callers conflict, because their transactions will be sent on another connection. */
@@ -204,7 +200,7 @@ class Watches {
     this.#openSince ??= this.#results.count;
     this.#serverWatch = {};
     this.#unresolved++;
-    this.#rejected.clear();
+    const renewed = this.#lost.takeRenewed(keys.map(bytesOf));
 
     const watched = holds.length === 0 ? this.#addWatch(keys) : undefined;
     const reply = this.#sink().request('watch', ['watch', ...keys], WATCH | flags, deadline);
@@ -218,6 +214,7 @@ class Watches {
       await added;
       return reply;
     } catch (error) {
+      if (renewed.length > 0) this.#lost.add(renewed);
       for (const entry of await added) entry.releaseWatch();
       throw error;
     } finally {
@@ -294,7 +291,10 @@ class Watches {
     const unwatchFlags = IDEMPOTENT | UNWATCH | (check ? INTERRUPTS_WATCH : 0) | flags;
     const reply = sink.request('unwatch', ['unwatch'], unwatchFlags, deadline);
 
-    this.#rejected.clear();
+    // A caller whose own WATCH was rejected may send UNWATCH too, so each key may still have its caller.
+    const unprotected = this.#lost.takeAll();
+    for (const name of this.#keys.keys()) unprotected.push([name, 'waiting']);
+
     const own = this.#keysOfUnwatch();
     for (const entry of own) entry.releaseWatch();
     if (own.length === 0) this.#addUnattributedUnwatch();
@@ -304,7 +304,8 @@ class Watches {
 
     if (check) this.#restoreAfter(check);
     else this.#rewatch().isWatched.then((isWatched) => isWatched || this.lose());
-    return reply;
+    if (unprotected.length === 0) return reply;
+    return this.#reportUnhandled(this.#loseIfRejected(reply, [], unprotected));
   }
 
   #addUnattributedUnwatch() {
@@ -349,9 +350,7 @@ class Watches {
    */
   execute(transaction) {
     const { commands, flags, deadline, isHelper } = transaction;
-    if (this.#rejected.size > 0 && !isHelper && this.#rejected.delete(fingerprintOf(commands)))
-      this.#openSince = -1;
-    const mayBeWatched = this.#openSince !== undefined || !this.#uncounted.isEmpty;
+    const mayBeWatched = this.#openSince !== undefined || !this.#uncounted.isEmpty || !this.#lost.isEmpty;
     if (!this.#serverWatch && !this.isActive && (isHelper || !mayBeWatched))
       return this.#sink().requestGroup({ name: 'exec', commands, flags, timeout: deadline });
 
@@ -359,15 +358,36 @@ class Watches {
     if (isHelper) this.#forgetUnclaimed();
     const names = keyNamesOf(commands);
     const used = names.flatMap((name) => this.#keys.get(name) ?? []);
-    if (isHelper) return this.#sendPlain(transaction, used);
+    const watched = [...this.#keys.keys()];
+    if (isHelper) return this.#loseIfRejected(this.#sendPlain(transaction, used), watched);
 
     for (const name of names) if (!this.#keys.has(name) && this.#uncounted.take(name)) this.#openSince = -1;
+    const unprotected = this.#lost.hasAny(names) ? this.#lost.takeAll() : [];
+    if (unprotected.length > 0) this.#openSince = -1;
+    else if (this.#openSince !== undefined && used.length === 0)
+      for (const name of names) unprotected.push([name, 'unwatched']);
+    this.#lost.keepUntil(this.#clock.now() + CONSUMED_WATCH_TIMEOUTS * this.timeout);
+
     const isConditional = used.length > 0 || this.#openSince !== undefined;
     const replies = isConditional
       ? this.#sendConditional(transaction, used)
       : this.#sendPlain(transaction, used);
     for (const entry of this.#keys.values()) entry.maybeConsumed = true;
-    return replies;
+    return this.#loseIfRejected(replies, watched, unprotected);
+  }
+
+  /**
+   * @param {Promise<any>} reply of a transaction or UNWATCH that has already released its own watches
+   * @param {string[]} names the keys that lose their protection if that request is not queued
+   * @param {import('./lost-watches').LostKey[]} [more] further such keys
+   */
+  #loseIfRejected(reply, names, more = []) {
+    reply.catch(({ code }) => {
+      if (!NOT_QUEUED.includes(code)) return;
+      this.#lost.add(more);
+      this.#lost.add(names.map((name) => [name, this.#keys.has(name) ? 'waiting' : 'rejected']));
+    });
+    return reply;
   }
 
   /** Forgets the watches that a transaction has ended a few seconds ago, as it would have at once in ioredis. */
@@ -378,6 +398,7 @@ class Watches {
       if (entry.maybeConsumed && !entry.invalidated && entry.lastWatchTime < oldest) entry.forget();
 
     this.#uncounted.expire(now);
+    this.#lost.expire(now);
   }
 
   /**
@@ -436,9 +457,6 @@ class Watches {
 
       await this.#waitForOthers(used, flags & USER_TIMEOUT ? end : Infinity);
       return conflictReplies(commands, flags);
-    } catch (/** @type {any} */ error) {
-      if (NOT_QUEUED.includes(error.code)) this.#rejected.add(fingerprintOf(commands));
-      throw error;
     } finally {
       this.#unwatches.onExecResult();
     }

@@ -1,0 +1,69 @@
+'use strict';
+
+/**
+ * `waiting`: a caller that has not seen the rejection may have watched the key.
+ * `rejected`: only the caller of the rejected transaction has watched it.
+ * `unwatched`: the rejected transaction uses it, and followed a WATCH of other keys.
+ * @typedef {'waiting' | 'rejected' | 'unwatched'} Kind
+ * @typedef {[name: string, kind: Kind]} LostKey
+ */
+
+/** A full queue can reject new watches and their transactions without end. */
+const MAX_KEYS = 1000;
+
+/**
+ * The keys that were watched when the client rejected a transaction or UNWATCH without queueing it. That call has
+ * ended the watches, but its caller may repeat it, and other callers know nothing of it. So the next transaction
+ * with one of these keys conflicts, however long the outage has lasted.
+ */
+class LostWatches {
+  /** @type {Map<string, Kind>} */
+  #keys = new Map();
+  #until = Infinity;
+
+  get isEmpty() {
+    return this.#keys.size === 0;
+  }
+
+  /** @param {LostKey[]} keys */
+  add(keys) {
+    this.#until = Infinity;
+    for (const [name, kind] of keys) if (this.#keys.size < MAX_KEYS) this.#keys.set(name, kind);
+  }
+
+  /** @param {string[]} names */
+  hasAny(names) {
+    return names.some((name) => this.#keys.has(name));
+  }
+
+  /**
+   * @param {string[]} names the keys of a new WATCH
+   * @returns {LostKey[]} those whose protection that WATCH replaces, which are now removed
+   */
+  takeRenewed(names) {
+    const renewed = [...this.#keys].filter(
+      ([name, kind]) => kind === 'unwatched' || (kind === 'rejected' && names.includes(name))
+    );
+    for (const [name] of renewed) this.#keys.delete(name);
+    return renewed;
+  }
+
+  /** @returns {LostKey[]} */
+  takeAll() {
+    const all = [...this.#keys];
+    this.#keys.clear();
+    return all;
+  }
+
+  /** @param {number} time the keys are forgotten at this time, at the latest */
+  keepUntil(time) {
+    this.#until = Math.min(this.#until, time);
+  }
+
+  /** @param {number} now */
+  expire(now) {
+    if (this.#until < now) this.#keys.clear();
+  }
+}
+
+exports.LostWatches = LostWatches;
