@@ -119,6 +119,15 @@ describe('a scan', () => {
     for (const cursor of cursors) assert.equal(keyCount(await pagesFrom(cursor, () => client)), KEYS);
   });
 
+  it('restarts if its last page is read again', async () => {
+    await fill('MSET');
+    const client = place.viaProxy();
+    const [cursor] = await client.scan('0', 'COUNT', 2000);
+    assert.equal((await client.scan(cursor, 'COUNT', 2000))[0], '0');
+    await restartFor(client);
+    assert.equal(keyCount(await pagesFrom(cursor, () => client)), KEYS);
+  });
+
   it('has pages of the usual size once an interrupted scan has finished', async () => {
     await fill('MSET');
     const client = place.viaProxy();
@@ -140,10 +149,9 @@ describe('a scan', () => {
     await restartFor(client);
 
     const pages = await pagesFrom('0', () => client, 10);
-    assert.match(
-      await place.server.cli('INFO', 'commandstats'),
-      new RegExp(`cmdstat_scan:calls=${pages.length},`)
-    );
+    const [, calls] = /cmdstat_scan:calls=(\d+)/.exec(await place.server.cli('INFO', 'commandstats'));
+    // Only the cursor of the last page is stale.
+    assert.ok(calls <= pages.length + 1, `${calls} commands for ${pages.length} pages`);
   });
 
   const random = seeded(1);

@@ -2,6 +2,8 @@
 
 /** The number of remembered cursors is limited, because some scans are never finished. */
 const MAX_ENTRIES = 10_000;
+/** Only recently finished scans may repeat their last page, and each stale cursor makes `#finish` slower. */
+const MAX_LAST_PAGES = 100;
 
 /**
  * Another client can get the number of a stale cursor from the new server process, and pass it to this one. That scan
@@ -34,6 +36,11 @@ class OpenScans {
    * @type {Map<string, Set<string>>}
    */
   #previous = new Map();
+  /**
+   * For each target, the cursor of the page that has last ended a scan. A caller that fails to process it reads it again.
+   * @type {Map<string, string>}
+   */
+  #lastPages = new Map();
   /** @type {Map<string, Position & {isUsed: boolean}>} */
   #stale = new Map();
   /** A caller has passed a cursor that this client has not returned. */
@@ -42,7 +49,7 @@ class OpenScans {
 
   /** Whether a change of the server process would make any cursor stale. */
   get hasAny() {
-    return this.#open.size > 0;
+    return this.#open.size > 0 || this.#lastPages.size > 0;
   }
 
   /**
@@ -64,6 +71,7 @@ class OpenScans {
     const isFirstPage = from === '0' || this.#restart(last);
     const isOwn = isFirstPage || this.#leave(last);
     this.#sharesCursors ||= !isOwn && !this.#previous.has(last);
+    if (to === '0' && !isFirstPage) remember(this.#lastPages, target, last, MAX_LAST_PAGES);
     if (to === '0') return from === '0' ? undefined : this.#finish(target);
 
     const { waiting = 0, own = 0 } = this.#open.get(next) ?? {};
@@ -74,12 +82,15 @@ class OpenScans {
     remember(this.#previous, next, previous);
   }
 
-  /** Makes the cursors of all unfinished scans stale. */
+  /** Makes the cursors of all unfinished scans stale, and those of the last pages. */
   markStale() {
     // The loop also visits the entries that it adds.
     for (const [id, { target }] of this.#open)
       for (const earlier of this.#previous.get(id) ?? [])
         if (!this.#open.has(earlier)) this.#open.set(earlier, { target, waiting: 0, own: 0 });
+
+    for (const [target, id] of this.#lastPages)
+      if (!this.#open.has(id)) this.#open.set(id, { target, waiting: 0, own: 0 });
 
     // The most recently returned cursors are added last, so that the limit removes others.
     for (const id of [...this.#open.keys(), ...this.#previous.keys()]) {
@@ -88,6 +99,7 @@ class OpenScans {
     }
     this.#open.clear();
     this.#previous.clear();
+    this.#lastPages.clear();
     this.#repeats = 0;
   }
 
@@ -151,10 +163,10 @@ function takeScan(position) {
  * @param {string} key
  * @param {T} value
  */
-function remember(map, key, value) {
+function remember(map, key, value, limit = MAX_ENTRIES) {
   map.delete(key);
   map.set(key, value);
-  if (map.size > MAX_ENTRIES) map.delete(/** @type {string} */ (map.keys().next().value));
+  if (map.size > limit) map.delete(/** @type {string} */ (map.keys().next().value));
 }
 
 exports.OpenScans = OpenScans;
