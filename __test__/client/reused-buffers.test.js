@@ -6,6 +6,7 @@
 const assert = require('node:assert/strict');
 const { afterEach, beforeEach, describe, it } = require('node:test');
 const { withClient } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
 
 /** Calls a function with a Buffer, which is overwritten as soon as that function returns. */
 function withReused(text, call) {
@@ -62,6 +63,28 @@ describe('a Buffer may be reused', () => {
     await client.ping();
     const [, members] = await withReused('set', (key) => client.sscan(key, cursor));
     assert.notDeepEqual(members, []);
+  });
+
+  it('in a script that the server has forgotten', async () => {
+    client.defineCommand('first', { numberOfKeys: 0, lua: 'return ARGV[1]' });
+    await client.first('');
+    await other.script('FLUSH');
+    assert.equal(await withReused('value', (value) => client.first(value)), 'value');
+  });
+
+  it('in a command that reconnectOnError sends again', async () => {
+    await client.set('list', 'of another type');
+    client.options.reconnectOnError = () => 2;
+    await Promise.all([withReused('value', (value) => client.rpush('list', value)), client.del('list')]);
+    assert.deepEqual(await client.lrange('list', 0, -1), ['value']);
+  });
+
+  it('as a channel whose subscription is postponed', async (t) => {
+    const subscriber = other.duplicate({ enableOfflineQueue: false }).on('error', () => {});
+    t.after(() => subscriber.disconnect());
+    withReused('channel', (name) => subscriber.subscribe(name));
+    await pollUntil(() => subscriber.mode === 'subscriber');
+    assert.deepEqual(await other.pubsub('CHANNELS'), ['channel']);
   });
 
   it('in a transaction without a pipeline', async () => {

@@ -6,6 +6,7 @@ const { performance } = require('../../clock');
 const { commandArguments } = require('../../commands/arguments');
 const table = require('../../commands/command-table');
 const { IDEMPOTENT, KEYLESS, LOADS_SCRIPT, SCRIPT, USER_TIMEOUT, WRITE } = require('../../commands/delivery');
+const { snapshot } = require('../../connection/encode');
 const { ReplyError } = require('../../errors');
 const { ConfigurationError } = require('../../options/configuration-error');
 const { Pipeline } = require('../pipelines/pipeline');
@@ -84,15 +85,16 @@ class Scripts {
    * FLUSH, EVAL follows.
    * @param {Redis} client
    * @param {Script} script
-   * @param {import('../../connection/encode').Argument[]} evalsha
+   * @param {import('../../connection/encode').Argument[]} given the EVALSHA command
    * @param {boolean} asBytes
    * @param {number} [flags]
    * @returns {Promise<any>}
    */
-  async run(client, script, evalsha, asBytes, flags = script.flags) {
+  async run(client, script, given, asBytes, flags = script.flags) {
     const { transaction } = coreOf(client);
-    if (transaction !== undefined) return transaction.add('evalsha', evalsha, asBytes, script);
+    if (transaction !== undefined) return transaction.add('evalsha', given, asBytes, script);
 
+    const evalsha = snapshot(given);
     const start = performance.now();
     this.load(client, script);
     try {

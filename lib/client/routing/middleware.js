@@ -4,6 +4,7 @@
 
 const { performance, setTimeout } = require('../../clock');
 const { NO_RETRY, USER_TIMEOUT, WRITE } = require('../../commands/delivery');
+const { snapshot } = require('../../connection/encode');
 const { ReplyError } = require('../../errors');
 const { NO_DEADLINE_MS, deadlinesOf } = require('../../options/deadlines');
 
@@ -70,7 +71,8 @@ function applyReconnectOnError(core, error) {
  */
 function withReconnectOnError(core, sink) {
   /** @type {CommandSink['request']} */
-  const request = async (name, args, flags, timeout) => {
+  const request = async (name, given, flags, timeout) => {
+    const args = snapshot(given);
     const { database, main } = core.router;
     const hasDeadline = flags & USER_TIMEOUT || deadlinesOf(core.options).rejected < NO_DEADLINE_MS;
     const end = performance.now() + (hasDeadline ? timeout : NO_DEADLINE_MS);

@@ -5,7 +5,7 @@
 
 const { clearTimeout, setImmediate, setTimeout } = require('../../clock');
 const { RESUBSCRIBE_DELAY_MS } = require('../../connection/durations');
-const { bytesOf } = require('../../connection/encode');
+const { bytesOf, snapshot } = require('../../connection/encode');
 const { CommandError } = require('../../errors');
 
 /** @typedef {import('../../connection/encode').Argument} Argument */
@@ -60,7 +60,7 @@ class PostponedSubscriptions {
 
     const call = {
       kind,
-      channels: new Map(channels.map((channel) => [bytesOf(channel), channel])),
+      channels: new Map(snapshot(channels).map((channel) => [bytesOf(channel), channel])),
       isUnhandled: false
     };
     const calls = this.#open[kind];
