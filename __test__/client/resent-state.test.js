@@ -1,7 +1,7 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { describe, it } = require('node:test');
+const { afterEach, describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { runChild } = require('../support/child');
 const { withProxy } = require('../support/fixtures');
@@ -13,6 +13,7 @@ describe('a command that is sent again after an unknown outcome', () => {
   const failEach = (name, fault) => {
     fixture.proxy.faultFor = ([command]) => (command === name ? fault : undefined);
   };
+  afterEach(() => failEach());
 
   for (const name of ['select', 'auth', 'subscribe']) {
     it(`lets the process exit after unref(): ${name}`, async () => {
@@ -28,6 +29,34 @@ describe('a command that is sent again after an unknown outcome', () => {
       assert.equal((await runChild(program, { host, port })).code, 0);
     });
   }
+
+  it('causes no error if the client closes before its reply', async () => {
+    const client = fixture.viaProxy().on('error', () => {});
+    await client.subscribe('channel');
+    failEach('subscribe', { until: new Promise(() => {}) });
+    await Promise.all([nextEvent(client, 'ready'), fixture.proxy.dropConnections()]);
+
+    const errors = [];
+    client.on('error', ({ code }) => errors.push(code));
+    await Promise.all([nextEvent(client, 'end'), client.disconnect()]);
+    await new Promise(setImmediate);
+    assert.deepEqual(errors, []);
+  });
+
+  it('is not reported as unexecuted', async () => {
+    const client = fixture.viaProxy().on('error', () => {});
+    await client.ping();
+    await Promise.all([nextEvent(client, 'close'), fixture.proxy.setMode('refuse')]);
+    const blocked = client.blpop('none', 0.01);
+    const error = await client
+      .withOptions({ deadline: 100 })
+      .select(3)
+      .catch((reason) => reason);
+    await Promise.all([blocked, fixture.proxy.setMode('pass')]);
+
+    assert.match(await client.client('INFO'), / db=3 /);
+    assert.equal(error.executed, 'maybe');
+  });
 
   // Some proxies close the connection when they get a command that they do not support.
   for (const name of ['select', 'subscribe']) {

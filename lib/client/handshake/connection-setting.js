@@ -75,6 +75,7 @@ class ConnectionSetting {
       // If `connect()` has replaced the main connection, the new one may have begun with this value.
       const isElsewhere =
         main !== router.main || (hasCopy && (error.code === 'ERR_REDIS_DEADLINE' || isGivenUp(error)));
+      if (isElsewhere && error.executed === 'no') error.executed = 'maybe';
       state.settle(call, mayHaveRun(error) || isElsewhere ? 'unknown' : 'no effect');
       this.#publish(state);
       throw error;

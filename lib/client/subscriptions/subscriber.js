@@ -237,7 +237,7 @@ class Subscriber {
    * @param {Channels} group
    * @param {boolean} subscribes
    * @param {Channel[]} channels
-   * @returns {Promise<Array<Error | undefined>>} the error for each channel that was sent, if any
+   * @returns {Promise<Array<RedisError | undefined>>} the error for each channel that was sent, if any
    */
   async #resend(group, subscribes, channels) {
     const current = channels.filter((one) => one.state.value === subscribes && group.find(one.name) === one);
@@ -321,7 +321,8 @@ class Subscriber {
 
     const errors = (await Promise.all(sent)).flat();
     for (const error of new Set(errors))
-      if (error && !(error instanceof ReplyError)) this.#events.emitError(error);
+      if (error && error.code !== 'ERR_REDIS_CLOSED' && !(error instanceof ReplyError))
+        this.#events.emitError(error);
     const restored = errors.filter((error) => error === undefined).length;
 
     // If this connection is lost too, the next one reports the whole gap.
