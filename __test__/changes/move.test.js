@@ -51,7 +51,13 @@ describe('move passwords', { concurrency: 2 }, () => {
     const killed = await moveWithFault(deployment, FINISH, 'SIGKILL', TEST_AT_SENTINEL);
     assert.equal(await deployment.countAccepting(old), 5);
 
-    assert.match((await deployment.move(FINISH)).text, /still has the old password, which remains valid/);
+    const { text } = await deployment.move(FINISH);
+    assert.match(
+      text,
+      new RegExp(`Restoring the apps' old password on [\\d.]+:${deployment.sentinels[0].port}, because`)
+    );
+    assert.match(text, /still has the old password, which remains valid/);
+    assert.doesNotMatch(text, /Nothing was changed/);
     assert.equal(await deployment.countAccepting(old), 6);
     assert.match(killed.text, /If this command is killed, run it again/);
   });

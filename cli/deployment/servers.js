@@ -20,6 +20,8 @@ class Refusal extends CommandLineError {
    */
   constructor(reason, details = []) {
     super([`Nothing was changed. ${reason}`, ...details]);
+    /** For a caller that has changed something before. */
+    this.explanation = [reason, ...details];
   }
 }
 

@@ -9,6 +9,8 @@ const { INSTALL_PENDING_FILE, MASTER_NAME, ROTATION_FILE } = require('../deploym
 const { KEY, USERS, connectionsOf, whoIs } = require('../facts/migration-progress');
 const { planPasswordFiles, replaceInFolder } = require('../deployment/password-files');
 const { hashRuleOf } = require('../deployment/redis-conf');
+const { CommandLineError } = require('../terminal/command-line-error');
+const { say } = require('../terminal/say');
 const { appUsersIn, refuseOldLogins } = require('./old-logins');
 const { configure, masterOf, passwordHashesOf, refuseIf } = require('./servers');
 
@@ -165,10 +167,23 @@ async function isInProgress({ nodes, sentinels }, { replacements }) {
 }
 
 /**
+ * @param {Instance} server
+ * @param {Record<string, string>} passwords by user
+ */
+async function hasPasswords({ client }, passwords) {
+  for (const [user, password] of Object.entries(passwords)) {
+    const hashes = await passwordHashesOf(client, user);
+    if (!hashes.some((hash) => `#${hash}` === hashRuleOf(password))) return false;
+  }
+  return true;
+}
+
+/**
  * Gives the apps their old passwords back, which an interrupted `--finish` may have removed from a server.
  * @param {DeploymentFolder} folder
  * @param {Servers} servers
  * @param {Rotation} rotation
+ * @returns {Promise<boolean>} whether one was missing
  */
 async function restoreAppPasswords(folder, { nodes, sentinels }, { replacements }) {
   const oldPasswords = (/** @type {'redis' | 'sentinel'} */ kind) => {
@@ -176,10 +191,21 @@ async function restoreAppPasswords(folder, { nodes, sentinels }, { replacements 
     const old = Object.keys(replacements).find((one) => replacements[one] === passwords.app);
     return old ? Object.fromEntries(appUsersIn(passwords).map((user) => [user, old])) : {};
   };
-  await setPasswords(nodes, oldPasswords('redis'));
-  await setPasswords(sentinels, oldPasswords('sentinel'));
+
+  let wasMissing = false;
+  for (const server of [...nodes, ...sentinels]) {
+    const passwords = oldPasswords(nodes.includes(server) ? 'redis' : 'sentinel');
+    if (await hasPasswords(server, passwords)) continue;
+    say(
+      `Restoring the apps' old password on ${server.address}, because an interrupted --finish may have removed it.`
+    );
+    await setPasswords([server], passwords);
+    wasMissing = true;
+  }
+
   // A server may have saved its configuration while the password was missing.
   await saveConfiguration(nodes, sentinels);
+  return wasMissing;
 }
 
 /**
@@ -203,16 +229,13 @@ async function addPasswords(deployment) {
 
 /**
  * @param {Deployment} deployment
- * @returns {Promise<string>}
+ * @param {Servers & {master: Instance}} servers
+ * @param {Rotation} rotation
+ * @param {boolean} hasOldPasswords whether any server still accepts one
  */
-async function removeOldPasswords(deployment) {
+async function finishRotation(deployment, servers, rotation, hasOldPasswords) {
   const { folder } = deployment;
-  const rotation = folder.rotation();
-  if (!rotation) return 'No password change is in progress, so there is no old password to remove.';
-  const servers = await connectToAll(deployment);
   const { nodes, sentinels, master } = servers;
-  const hasOldPasswords = await isInProgress(servers, rotation);
-  if (hasOldPasswords) await restoreAppPasswords(folder, servers, rotation);
 
   // Redis does not show which password a connection has used, but an older connection cannot have used a new one.
   // It reports ages in whole seconds, which can be one too high.
@@ -238,6 +261,23 @@ async function removeOldPasswords(deployment) {
   await setPasswords(sentinels, onSentinels, ['resetpass']);
   await saveConfiguration(nodes, sentinels);
   fs.rmSync(ROTATION_FILE, { force: true });
+}
+
+/**
+ * @param {Deployment} deployment
+ * @returns {Promise<string>}
+ */
+async function removeOldPasswords(deployment) {
+  const { folder } = deployment;
+  const rotation = folder.rotation();
+  if (!rotation) return 'No password change is in progress, so there is no old password to remove.';
+  const servers = await connectToAll(deployment);
+  const hasOldPasswords = await isInProgress(servers, rotation);
+  const hasRestored = hasOldPasswords && (await restoreAppPasswords(folder, servers, rotation));
+
+  await finishRotation(deployment, servers, rotation, hasOldPasswords).catch((error) => {
+    throw hasRestored && error instanceof Refusal ? new CommandLineError(error.explanation) : error;
+  });
   return 'The old passwords no longer work.';
 }
 

@@ -55,7 +55,7 @@ async function configure({ client }, settings) {
  */
 async function passwordHashesOf(client, user) {
   const fields = await client.call('acl', 'getuser', user);
-  return fields[fields.indexOf('passwords') + 1];
+  return fields ? fields[fields.indexOf('passwords') + 1] : [];
 }
 
 /**
