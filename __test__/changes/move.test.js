@@ -51,6 +51,12 @@ describe('move passwords', { concurrency: 2 }, () => {
     const killed = await moveWithFault(deployment, FINISH, 'SIGKILL', TEST_AT_SENTINEL);
     assert.equal(await deployment.countAccepting(old), 5);
 
+    const partial = await deployment.move(
+      FINISH,
+      (_, server) => server === deployment.nodes[2] && 'request lost'
+    );
+    assert.match(partial.text, /may reject the apps' old password/);
+
     const { text } = await deployment.move(FINISH);
     assert.match(
       text,

@@ -107,8 +107,18 @@ async function refuseConcurrentRun({ client }) {
 
 /** @param {Deployment} deployment */
 async function connectToAll(deployment) {
-  const nodes = await deployment.connect(deployment.folder.servers);
-  const sentinels = await deployment.connect(deployment.folder.sentinels);
+  const { folder } = deployment;
+  const warnAndThrow = (/** @type {Error} */ error) => {
+    if (folder.rotation()) {
+      say(
+        "If an earlier --finish was killed, a server may reject the apps' old password " +
+          'until you repeat this step with all servers running.'
+      );
+    }
+    throw error;
+  };
+  const nodes = await deployment.connect(folder.servers).catch(warnAndThrow);
+  const sentinels = await deployment.connect(folder.sentinels).catch(warnAndThrow);
   const master = await masterOf(nodes);
   if (await master.client.exists(KEY))
     throw new Refusal('Complete the migration first:', ['redis-native move forget']);
