@@ -39,10 +39,26 @@ async function rotating(t) {
 describe('move passwords', { concurrency: 2 }, () => {
   it('keeps the old passwords after Ctrl-C during its test', async (t) => {
     const { deployment, old } = await rotating(t);
-    const { code, text } = await moveWithFault(deployment, FINISH, 'SIGINT', TEST_AT_SENTINEL);
+    const { code, text } = await deployment.move(FINISH, async (command, server, child) => {
+      if (command.startsWith('acl setuser app resetpass')) child.kill('SIGINT');
+      // A server may save its configuration while the password is missing.
+      if (command.startsWith('acl setuser app #')) await server.cli('SENTINEL', 'FLUSHCONFIG');
+    });
+    await deployment.sentinels[0].restart();
     assert.equal(await deployment.countAccepting(old), 6);
     assert.match(text, /Interrupted\. The old passwords remain valid/);
     assert.equal(code, 2);
+  });
+
+  it('names a failure to save the restored password', LONG, async (t) => {
+    const { deployment, old } = await rotating(t);
+    const { text } = await deployment.move(FINISH, async (command, server, child) => {
+      if (!command.startsWith('acl setuser app resetpass')) return;
+      await server.cli('ACL', 'SETUSER', 'operator', '-sentinel');
+      child.kill('SIGINT');
+    });
+    assert.match(text, /could not save its configuration.*NOPERM.*The old passwords remain valid/);
+    assert.equal(await deployment.countAccepting(old), 6);
   });
 
   it('restores the old password that a killed run has removed', async (t) => {

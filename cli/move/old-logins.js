@@ -15,6 +15,7 @@ const { withoutOldPasswords } = require('./without-old-passwords');
  * @typedef {object} AppLogin
  * @property {string} password the new password of `app`
  * @property {string[]} users all that have this password, such as `default` on the Sentinels of a migration
+ * @property {string[]} saveCommand makes the server save its configuration
  * @property {() => Promise<any>} reconnect resolves to a new client for the server, or to undefined
  */
 /** @typedef {import('../deployment/servers').Instance & AppLogin} Instance */
@@ -155,10 +156,12 @@ const appUsersIn = (passwords) => Object.keys(passwords).filter((user) => passwo
  * @param {import('../deployment/servers').Deployment} deployment
  * @param {import('../deployment/servers').Instance} instance
  * @param {Record<string, string>} passwords the new ones, by user
+ * @param {string[]} saveCommand
  * @returns {Instance}
  */
-const withAppLogin = (deployment, instance, passwords) => ({
+const withAppLogin = (deployment, instance, passwords, saveCommand) => ({
   ...instance,
+  saveCommand,
   password: passwords.app,
   users: appUsersIn(passwords),
   reconnect: async () => (await deployment.tryConnect(instance)).instance?.client
@@ -171,8 +174,8 @@ const withAppLogin = (deployment, instance, passwords) => ({
  * @param {Record<'onNodes' | 'onSentinels', Record<string, string>>} passwords the new ones, by user
  */
 async function refuseOldLogins(deployment, servers, { onNodes, onSentinels }) {
-  const nodes = servers.nodes.map((node) => withAppLogin(deployment, node, onNodes));
-  const sentinel = withAppLogin(deployment, servers.sentinels[0], onSentinels);
+  const nodes = servers.nodes.map((node) => withAppLogin(deployment, node, onNodes, ['config', 'rewrite']));
+  const sentinel = withAppLogin(deployment, servers.sentinels[0], onSentinels, ['sentinel', 'flushconfig']);
   say(
     "Testing the apps' logins, for which one server at a time rejects their old password. " +
       'If this command is killed, run it again to restore that password.'

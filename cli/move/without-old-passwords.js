@@ -4,6 +4,7 @@
 
 const { until } = require('../shared/until');
 const { CommandLineError } = require('../terminal/command-line-error');
+const { say } = require('../terminal/say');
 const { deferSignals } = require('../terminal/signals');
 const { passwordHashesOf } = require('./servers');
 
@@ -17,12 +18,21 @@ const RETRY_INTERVAL_MS = 100;
  * @param {Instance} instance
  * @param {string[][]} hashes of each user's passwords
  */
-async function restorePasswords({ address, client, users, reconnect }, hashes) {
+async function restorePasswords({ address, client, users, saveCommand, reconnect }, hashes) {
   const commands = users.map((user, i) => ['acl', 'setuser', user, ...hashes[i].map((hash) => `#${hash}`)]);
   const restoreWith = async (/** @type {any} */ connection) => {
     if (!connection) return false;
     const results = await Promise.allSettled(commands.map((command) => connection.call(...command)));
-    return results.every(({ status }) => status === 'fulfilled');
+    if (results.some(({ status }) => status === 'rejected')) return false;
+
+    // The server may have saved its configuration during the test.
+    try {
+      await connection.call(...saveCommand);
+    } catch (/** @type {any} */ error) {
+      if (error.name !== 'ReplyError') return false;
+      say(`${address} has the old password again, but could not save its configuration: ${error.message}`);
+    }
+    return true;
   };
 
   // On the same connection, these commands follow a removal that the server has not executed yet.
