@@ -84,6 +84,21 @@ describe('move passwords', { concurrency: 2 }, () => {
     assert.match(killed.text, /If this command is killed, run it again/);
   });
 
+  it('names the variables that read their password from elsewhere, and finishes', async (t) => {
+    const { deployment } = await running(t);
+    const appEnv = deployment
+      .read('app.env')
+      .replace(/SENTINEL_PASSWORD=.*/, 'SENTINEL_PASSWORD=$(cat secret)')
+      .replace(/SERVER_PASSWORD=.*/, 'SERVER_PASSWORD_FILE=secret');
+    fs.writeFileSync(path.join(deployment.cwd, 'app.env'), appEnv);
+
+    const { text } = await deployment.move('passwords');
+    assert.match(text, /SENTINEL_PASSWORD in app\.env, \w+_SERVER_PASSWORD_FILE in app\.env/);
+    assert.doesNotMatch(text, /this folder has the new ones/);
+    deployment.confirmInstallation();
+    await deployment.completes(FINISH);
+  });
+
   it('saves the restored password even if it then refuses', LONG, async (t) => {
     const { deployment, old, file } = await rotating(t);
     const [sentinel] = deployment.sentinels;

@@ -16,6 +16,7 @@ const { USES_PASSWORD, acceptedPassword, hashRuleOf, replaceWords, wordsOf } = r
 
 const OWN_USERS = [...USERS, 'peer'];
 const LOGIN_DIRECTIVES = ['masterauth', `sentinel auth-pass ${MASTER_NAME}`, 'sentinel sentinel-pass'];
+const ENV_FILES = ['app.env', 'plain.env', 'operator.env'];
 const PASSWORD_VARIABLES = ['JAMBONES_REDIS_SENTINEL_PASSWORD', 'JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD'];
 const GENERATED_PASSWORD_VARIABLES = ['REDISCLI_AUTH', 'REDIS_PASSWORD', 'SENTINEL_PASSWORD'];
 
@@ -76,16 +77,42 @@ function staleDirectiveIn(text, valid) {
 
 /**
  * @param {string} text of an env file or haproxy.cfg
+ * @param {string} variable for a password
+ */
+function isForAddedUser(text, variable) {
+  const [user] = variable.endsWith('PASSWORD')
+    ? valuesOf(text, variable.replace('PASSWORD', 'USERNAME'))
+    : [];
+  return Boolean(user) && !OWN_USERS.includes(user);
+}
+
+/**
+ * @param {string} text of an env file
+ * @param {string} variable
+ * @returns {boolean} whether its value comes from a command, or from a variable that this file does not set
+ */
+const isComputed = (text, variable) => /^[$`]/.test(valuesOf(text, variable)[0] ?? '');
+
+/** @returns {string[]} the variables that read a password of the deployment from a place that only the operator changes */
+function externalPasswords() {
+  return ENV_FILES.filter((name) => fs.existsSync(name)).flatMap((name) => {
+    const text = readFile(name);
+    return PASSWORD_VARIABLES.filter((variable) => !isForAddedUser(text, variable)).flatMap((variable) => {
+      if (valuesOf(text, `${variable}_FILE`)[0]) return `${variable}_FILE in ${name}`;
+      return isComputed(text, variable) ? `${variable} in ${name}` : [];
+    });
+  });
+}
+
+/**
+ * @param {string} text of an env file or haproxy.cfg
  * @param {string[]} variables
  * @param {string[]} valid the passwords that the servers will accept
  * @returns {string | undefined} a variable that has none of them, unless it is for a user that the operator has added
  */
 function staleVariableIn(text, variables, valid) {
   return variables.find((variable) => {
-    const [user] = variable.endsWith('PASSWORD')
-      ? valuesOf(text, variable.replace('PASSWORD', 'USERNAME'))
-      : [];
-    if (user && !OWN_USERS.includes(user)) return false;
+    if (isForAddedUser(text, variable)) return false;
     const values = valuesOf(text, variable);
     return Boolean(values[0]) && !values.some((value) => valid.includes(value));
   });
@@ -102,7 +129,9 @@ function withNewPasswords(name, replacements, valid) {
   const replace = isConf ? replaceInDirective : replaceInVariable;
   const text = readFile(name).replace(/[^\n]+/g, (line) => replace(line, replacements));
 
-  const variables = isGenerated(name) ? GENERATED_PASSWORD_VARIABLES : PASSWORD_VARIABLES;
+  const variables = isGenerated(name)
+    ? GENERATED_PASSWORD_VARIABLES
+    : PASSWORD_VARIABLES.filter((variable) => !isComputed(text, variable));
   const stale = isConf ? staleDirectiveIn(text, valid) : staleVariableIn(text, variables, valid);
   if (!stale) return text;
   const advice = isGenerated(name)
@@ -132,7 +161,7 @@ function planPasswordFiles(folder, rotation) {
     `${server.folder}/server.env`
   ]);
   const files = Object.fromEntries(
-    [...ofServers, 'app.env', 'plain.env', 'operator.env', 'proxy/haproxy.cfg']
+    [...ofServers, ...ENV_FILES, 'proxy/haproxy.cfg']
       .filter((name) => fs.existsSync(name))
       .map((name) => [name, withNewPasswords(name, replacements, valid)])
       .filter(([name, text]) => text !== readFile(name))
@@ -153,4 +182,4 @@ function replaceInFolder(folder, rotation) {
   writeFiles({ ...(needsInstall && { [INSTALL_PENDING_FILE]: '' }), ...files });
 }
 
-module.exports = { planPasswordFiles, replaceInFolder };
+module.exports = { externalPasswords, planPasswordFiles, replaceInFolder };

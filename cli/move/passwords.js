@@ -7,7 +7,7 @@ const fs = require('node:fs');
 const { Refusal } = require('../deployment/servers');
 const { INSTALL_PENDING_FILE, MASTER_NAME, ROTATION_FILE } = require('../deployment/folder');
 const { KEY, USERS, connectionsOf, whoIs } = require('../facts/migration-progress');
-const { planPasswordFiles, replaceInFolder } = require('../deployment/password-files');
+const { externalPasswords, planPasswordFiles, replaceInFolder } = require('../deployment/password-files');
 const { hashRuleOf } = require('../deployment/redis-conf');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { say } = require('../terminal/say');
@@ -231,8 +231,15 @@ async function addPasswords(deployment) {
   else if (earlier) fs.rmSync(ROTATION_FILE);
 
   await applyNewPasswords(folder, servers, folder.rotation() ?? startRotation(folder));
+
+  const external = externalPasswords();
+  const state =
+    external.length === 0
+      ? 'and this folder has the new ones.'
+      : `but these variables read their password from elsewhere: ${external.join(', ')}. ` +
+        'Copy the new one there from the "user" line in redis.conf, or in sentinel.conf for a SERVER_PASSWORD.';
   return (
-    'The servers accept the old and the new passwords, and this folder has the new ones. ' +
+    `The servers accept the old and the new passwords, ${state} ` +
     'Next: ./servers.sh install, restart each app with app.env, then redis-native move passwords --finish'
   );
 }
