@@ -44,6 +44,29 @@ it('setup changes the target of each link, and keeps its owner and permissions',
   assert.deepEqual([mode & 0o777, uid], [0o640, owner]);
 });
 
+it('setup keeps a copy of each key or certificate that it replaces through a link', async () => {
+  const { cwd, edit, read, setup } = linkedFolder();
+  edit(/^proxy\/ca\.crt/, (text) => text + read(`${HOSTS[1]}/redis/tls/redis.crt`));
+
+  for (const [option, name] of [
+    ['--update', 'proxy/ca.crt'],
+    ['--renew', `${HOSTS[0]}/redis/tls/redis.key`]
+  ]) {
+    const before = read(name);
+    const { code, text } = await setup(option);
+    const backup = text
+      .split(' ')
+      .find((word) => word.startsWith(`${fs.realpathSync(path.join(cwd, name))}.`));
+    assert.ok(backup, text);
+    assert.deepEqual(
+      [code, fs.readFileSync(backup, 'utf8'), fs.statSync(backup).mode & 0o777],
+      [0, before, 0o600]
+    );
+    assert.notEqual(read(name), before);
+  }
+  assert.doesNotMatch((await setup('--update')).text, /previous contents/);
+});
+
 it('setup accepts a link between two files only if they need the same contents', async () => {
   const folder = folderOf(COMMITS.at(-1));
   link(folder, `${HOSTS[1]}/server.sh`, `../${HOSTS[0]}/server.sh`);
@@ -134,6 +157,11 @@ it('the permission to write the target of a link is enough', (t) => {
   for (const target of targets)
     assert.deepEqual([fs.readFileSync(target, 'utf8'), fs.statSync(target).uid], ['new', owner]);
   assert.deepEqual(fs.readdirSync('.'), ['closed', 'link0', 'link1', 'link2', 'target']);
+
+  fs.symlinkSync(targets[0], 'redis.key');
+  writeFiles({ 'redis.key': 'another key' });
+  const backup = fs.readdirSync('.').find((name) => name.endsWith('.old.key'));
+  assert.equal(fs.readFileSync(backup, 'utf8'), 'new');
 });
 
 it("servers.sh installs despite a link without a target, such as an editor's lock", async () => {

@@ -8,6 +8,7 @@ const path = require('node:path');
 const { ifReadable } = require('../shared/processes');
 const { readSettingsFile } = require('../shared/settings-file');
 const { CommandLineError } = require('../terminal/command-line-error');
+const { say } = require('../terminal/say');
 const { isLink, targetOf } = require('./links');
 const { normalizeConf } = require('./redis-conf');
 const { decode, describeEncoding, encode, isText } = require('./text-encoding');
@@ -61,6 +62,30 @@ function prepareChange(temporary, file, bytes) {
 }
 
 /**
+ * A link may lead to a key or a certificate that is not the deployment's, and that exists nowhere else.
+ * @param {string} name
+ * @param {string} text its next contents
+ * @param {string} folder gets the copy if it cannot be written beside the target
+ */
+function backUpLinkedPem(name, text, folder) {
+  const file = path.join(folder, name);
+  if (!/\.(?:crt|key)$/.test(name) || !isLink(file) || !fs.existsSync(file)) return;
+  const bytes = readBytes(file);
+  if (isText(bytes) && text.includes(readFile(file))) return;
+
+  // servers.sh leaves *.key out of the servers' copies of the folder.
+  const ending = name.endsWith('.key') ? 'old.key' : 'old';
+  let backup = `${targetOf(file)}.${randomBytes(4).toString('hex')}.${ending}`;
+  try {
+    fs.writeFileSync(backup, bytes, { mode: 0o600 });
+  } catch {
+    backup = path.resolve(folder, path.basename(backup));
+    fs.writeFileSync(backup, bytes, { mode: 0o600 });
+  }
+  say(`${name} is a link, so its target is replaced. ${backup} has the previous contents.`);
+}
+
+/**
  * Writes files that only their owner can read. Each file is replaced atomically, and none before all have been written.
  * A symbolic link stays, and its target keeps its owner and permissions, if necessary by being overwritten in place.
  * @param {Files} files
@@ -101,7 +126,9 @@ function writeFiles(files, folder = '.', { dryRun = false } = {}) {
         throw new CommandLineError(`Cannot write ${name}: ${/** @type {Error} */ (error).message}`);
       }
     }
-    if (!dryRun) for (const change of changes) change();
+    if (dryRun) return;
+    for (const name of names.values()) backUpLinkedPem(name, files[name], folder);
+    for (const change of changes) change();
   } finally {
     for (const target of changed) fs.rmSync(target + suffix, { force: true });
   }
