@@ -214,6 +214,25 @@ describe('the steps of a migration', { concurrency: 2 }, () => {
     assert.deepEqual([code, sent.includes('sentinel reset mymaster')], [2, false]);
   });
 
+  it('lock keeps deliberate priorities, and completes an interrupted run', LONG, async (t) => {
+    const deployment = await locked(t);
+    const { cwd, nodes } = deployment;
+    for (const [i, priority] of [0, 10, 0].entries())
+      await nodes[i].cli('CONFIG', 'SET', 'replica-priority', priority);
+    fs.appendFileSync(path.join(cwd, nodes[2].original), 'replica-priority 0\n');
+
+    const { code, text } = await deployment.move('lock');
+    const replies = await Promise.all(nodes.map((node) => node.cli('CONFIG', 'GET', 'replica-priority')));
+    assert.deepEqual([code, replies.map(([, priority]) => priority)], [0, ['100', '10', '0']], text);
+    assert.match(text, /now has replica-priority 100 instead of 0.* has replica-priority 0/);
+    assert.match(deployment.read(nodes[2].original), /replica-priority 0\n/);
+
+    // A run that was interrupted earlier has raised no priority.
+    for (const node of nodes) await node.cli('CONFIG', 'SET', 'replica-priority', 0);
+    await deployment.completes('lock');
+    assert.equal((await nodes[2].cli('CONFIG', 'GET', 'replica-priority'))[1], '100');
+  });
+
   it('are completed by a second run', LONG, async (t) => {
     const step = 'change, node: config rewrite';
     assert.equal((await migrationRound(t, 'request lost', step)).failed, step);

@@ -84,16 +84,24 @@ const hostIn = (file) => checkedSetting(file, 'replica-announce-ip', /^[^\s#]+$/
 const tlsPortIn = (file) => Number(checkedSetting(file, 'tls-port', /^[1-9]\d*$/, 'a port number'));
 
 /** @param {Server} server */
-const hasPriorityZero = ({ folder }) =>
-  lineValue(readFile(confPath(folder, 'redis')), 'replica-priority ') === '0';
+const priorityOf = ({ folder }) =>
+  Number(wordsOf(lineValue(readFile(confPath(folder, 'redis')), 'replica-priority ') ?? '100')[0]);
+
+/** @param {Server} server */
+const hasPriorityZero = (server) => priorityOf(server) === 0;
 
 /**
  * @param {Server[]} servers
  * @param {number} priority
  */
 function setPriority(servers, priority) {
-  for (const { folder } of servers)
-    editFile(confPath(folder, 'redis'), (text) => setLines(text, { 'replica-priority': priority }));
+  // The files change together, because a 0 that is left in some of them would count as deliberate.
+  const names = servers.map(({ folder }) => confPath(folder, 'redis'));
+  writeFiles(
+    Object.fromEntries(
+      names.map((name) => [name, setLines(readFile(name), { 'replica-priority': priority })])
+    )
+  );
 }
 
 /**
@@ -218,6 +226,11 @@ class DeploymentFolder {
     // The instructions of earlier versions keep a copy of app.env as plain.env, and restore it to undo `move tls`.
     // If that copy exists, it must have the plain-text variables.
     if (!isSameFile('plain.env', 'app.env')) editFile('plain.env', (text) => this.#appEnv(text, false));
+  }
+
+  /** @returns {number[]} the replica-priority in each server's file */
+  priorities() {
+    return this.servers.map(priorityOf);
   }
 
   /** Replaces the priority 0, with which a migration begins, by the default. */

@@ -128,6 +128,48 @@ async function setPriority(nodes, priority) {
   }
 }
 
+/**
+ * Gives each node with the priority 0 the priority in its file, which is 0 only if the operator has chosen that.
+ * @param {Instance[]} nodes
+ * @param {number[]} priorities in their files
+ * @returns {Promise<Instance[]>} the nodes that keep the priority 0
+ */
+async function raisePriorities(nodes, priorities) {
+  const neverPromoted = [];
+  for (const [i, node] of nodes.entries()) {
+    const [, current] = await node.client.call('config', 'get', 'replica-priority');
+    // An interrupted run may have set the priority without saving it.
+    await setPriority([node], Number(current) || priorities[i]);
+    if (current !== '0') continue;
+
+    if (priorities[i] === 0) neverPromoted.push(node);
+    else say(`${node.address} now has replica-priority ${priorities[i]} instead of 0.`);
+  }
+  for (const { address } of neverPromoted) sayNeverPromoted(address);
+  return neverPromoted;
+}
+
+/** @param {string} address */
+const sayNeverPromoted = (address) =>
+  say(`${address} has replica-priority 0, so the Sentinels never promote it.`);
+
+/**
+ * @param {Instance} old
+ * @param {string[]} users the old ones
+ * @param {Instance[]} nodes
+ * @returns {Promise<boolean>} whether no run of `lock` has enabled failovers yet, so that no priority 0 is deliberate
+ */
+async function precedesLock(old, users, nodes) {
+  /** @type {string[]} */
+  const rules = await old.client.call('acl', 'list');
+  if (users.some((user) => rules.some((rule) => rule.startsWith(`user ${user} on `)))) return true;
+
+  const replies = await Promise.all(
+    nodes.map(({ client }) => client.call('config', 'get', 'replica-priority'))
+  );
+  return replies.every(([, priority]) => priority === '0');
+}
+
 /** @type {Step} */
 async function lock(deployment) {
   const { folder } = deployment;
@@ -143,6 +185,7 @@ async function lock(deployment) {
     whoIs((await acceptedConnectionsOf(old.client)).filter(hasOldLogin))
   );
 
+  const isFirstRun = await precedesLock(old, oldRedis.users, nodes);
   for (const user of oldRedis.users) {
     await old.client.call('acl', 'setuser', user, 'off');
     // A client that has connected since the check would stay logged in.
@@ -151,10 +194,10 @@ async function lock(deployment) {
   await saveOld(old);
 
   // Enable failovers. Until now, the priority 0 has kept the Sentinels from promoting a new server.
-  folder.enableFailovers();
-  await setPriority(nodes, 100);
+  if (isFirstRun || folder.priorities().every((priority) => priority === 0)) folder.enableFailovers();
+  const neverPromoted = await raisePriorities(nodes, folder.priorities());
   await recordState(deployment);
-  for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, { allowsFailover: true });
+  for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, neverPromoted);
   return (
     `${old.address} rejects the old credentials, and failovers are enabled. ` +
     `${SWAP_FIRST} Next: redis-native failover`
@@ -174,7 +217,7 @@ async function unlock(deployment) {
   // Disable failovers first, because clients with the old variables would not follow one.
   await setPriority(nodes, 0);
   await recordState(deployment);
-  for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, { allowsFailover: false });
+  for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, nodes);
 
   for (const sentinel of sentinels) await checkNoFailover(sentinel, old, folder);
   for (const user of oldRedis.users) await old.client.call('acl', 'setuser', user, 'on');
@@ -252,8 +295,7 @@ async function checkPriorities(nodes, master) {
       replicas
     );
   }
-  for (const address of neverPromoted)
-    say(`${address} has replica-priority 0, so the Sentinels never promote it.`);
+  for (const address of neverPromoted) sayNeverPromoted(address);
 }
 
 /**

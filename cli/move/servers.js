@@ -157,15 +157,17 @@ async function waitUntilLostReplicasAreDropped(master) {
  * Waits until a Sentinel has discovered all other Sentinels and all nodes.
  * @param {Instance} sentinel
  * @param {import('../deployment/folder').DeploymentFolder} folder
- * @param {{allowsFailover?: boolean}} [expected] whether the replicas must have a priority above 0, or of 0; default: any
+ * @param {Instance[]} [neverPromoted] if given, it must see the priority 0 for these replicas, and for no other
  */
-async function waitForDiscovery({ address, client }, { servers, tlsOffset }, { allowsFailover } = {}) {
+async function waitForDiscovery({ address, client }, { servers, tlsOffset }, neverPromoted) {
+  const withZero = neverPromoted?.flatMap((node) => addressesOf(node, { tlsOffset }));
   const hasDiscoveredAll = async () => {
     const master = toObject(await client.call('sentinel', 'master', MASTER_NAME));
     const replicas = instancesIn(await client.call('sentinel', 'replicas', MASTER_NAME))
       .filter((replica) => replica['master-link-status'] === 'ok')
       .filter(
-        (replica) => allowsFailover === undefined || (replica['slave-priority'] !== '0') === allowsFailover
+        (replica) =>
+          !withZero || (replica['slave-priority'] === '0') === withZero.includes(addressOf(replica))
       );
     const known = [master, ...replicas].map(addressOf);
     const isKnown = (/** @type {{host: string, port: number}} */ { host, port }) =>
