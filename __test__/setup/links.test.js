@@ -120,7 +120,7 @@ it('setup --replace does not overwrite a certificate that another server uses', 
   await assertRefused(folder, /same file as 127\.0\.0\.41\/redis/, ['--replace', HOSTS[1], '127.0.0.44']);
 });
 
-it('an app.env that is a link to plain.env gets the variables for TLS', () => {
+it('an app.env that is a link to plain.env gets the variables for TLS, also with export', () => {
   const cwd = temporaryFolder('migrated-');
   const servers = HOSTS.map((host) => ({ host, port: 1, sentinelPort: 2, folder: host }));
   const files = filesOf({ servers, old: { host: '127.0.0.1', port: 1, modules: [] } });
@@ -130,6 +130,20 @@ it('an app.env that is a link to plain.env gets the variables for TLS', () => {
   process.chdir(cwd);
   new DeploymentFolder().record({ master: servers[0], isTlsOnly: true });
   assert.match(fs.readFileSync('app.env', 'utf8'), /^ENABLE_JAMBONES_REDIS_TLS=1/m);
+
+  const read = (name) => fs.readFileSync(name, 'utf8');
+  const exported = (text) => text.replace(/^(?=\w+=)/gm, 'export ');
+  const expected = exported(read('app.env'));
+  writeFiles({ 'app.env': expected, 'tls.env': exported(read('tls.env')) });
+  new DeploymentFolder().record({ master: servers[0], isTlsOnly: false });
+  assert.doesNotMatch(read('app.env'), /REDIS_TLS|^JAMBONES/m);
+  new DeploymentFolder().record({ master: servers[0], isTlsOnly: true });
+  assert.equal(read('app.env'), expected);
+
+  const script = `${expected}COPY=$JAMBONES_REDIS_SENTINELS\nif false; then\n  export ENABLE_JAMBONES_REDIS_TLS=0\nfi\n`;
+  writeFiles({ 'app.env': script });
+  new DeploymentFolder().record({ master: servers[0], isTlsOnly: true });
+  assert.equal(read('app.env'), script);
 });
 
 it('the permission to write the target of a link is enough', (t) => {

@@ -45,6 +45,8 @@ const MASTER_NAME = 'mymaster';
 const INSTALL_PENDING_FILE = 'install-pending';
 /** Holds the rotation between the two steps of `move passwords`, so that a repeated step uses the same passwords. */
 const ROTATION_FILE = 'passwords.json';
+/** A line of an env file, with the variable's name and value. An indented one belongs to a condition of the operator. */
+const ASSIGNMENT = /^(?:export[ \t]+)?(\w+)=(.*)/;
 
 /**
  * @param {string} folder of a server
@@ -292,11 +294,22 @@ class DeploymentFolder {
    * @param {boolean} withTls
    */
   #appEnv(text, withTls) {
-    const tlsLines = [...readFile('tls.env').matchAll(/^(\w+)=(.*)/gm)];
+    const tlsLines = [...readFile('tls.env').matchAll(new RegExp(ASSIGNMENT, 'gm'))];
     const tlsVariables = Object.fromEntries(tlsLines.map(([, name, value]) => [name, value]));
-    const otherLines = text.split('\n').filter((line) => !Object.hasOwn(tlsVariables, line.split('=')[0]));
-    const plainVariables = { JAMBONES_REDIS_SENTINELS: this.sentinels.map(toText).join() };
-    return setLines(otherLines.join('\n'), withTls ? tlsVariables : plainVariables, '=');
+    const wanted = withTls ? tlsVariables : { JAMBONES_REDIS_SENTINELS: this.sentinels.map(toText).join() };
+
+    // A variable keeps its place, because later lines may refer to it.
+    const missing = new Set(Object.keys(wanted));
+    const lines = text.split('\n').flatMap((line) => {
+      const name = ASSIGNMENT.exec(line)?.[1] ?? line;
+      if (!Object.hasOwn(wanted, name)) return Object.hasOwn(tlsVariables, name) ? [] : line;
+      missing.delete(name);
+      return `${line.split('=')[0]}=${wanted[name]}`;
+    });
+
+    const prefix = /^[ \t]*export[ \t]+JAMBONES_REDIS_SENTINELS=/m.test(text) ? 'export ' : '';
+    const added = [...missing].map((name) => [prefix + name, wanted[name]]);
+    return setLines(lines.join('\n'), Object.fromEntries(added), '=');
   }
 }
 
