@@ -185,6 +185,19 @@ describe('a failover whose servers change', { concurrency: 2 }, () => {
     assert.equal(code, 2);
   });
 
+  it('promotes the requested replica if the other one stops during its wait', LONG, async (t) => {
+    const deployment = await sentinelsFor(t, SOON);
+    const [requested, other] = deployment.replicas;
+    const countLost = startWriter(t, deployment);
+    const args = [...FAILOVER, '--to', at(requested)];
+    const { ended } = await startBehindProxies(t, deployment, args, async (command) => {
+      if (command === 'config set replica-priority 1') await other.stop();
+    });
+    const { text } = await ended;
+    assert.ok(text.includes(`${at(requested)} is the master`), text);
+    assert.equal(await countLost(), 0);
+  });
+
   const changes = {
     'is no longer the master': ({ master, replicas }) =>
       master.cli('REPLICAOF', master.host, replicas[1].port),

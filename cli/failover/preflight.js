@@ -132,7 +132,7 @@ async function unavailableAt({ address, client }, currentMaster) {
 }
 
 /**
- * @param {Topology} topology
+ * @param {Pick<Topology, 'master' | 'replicas'>} nodes
  * @returns {Promise<string[]>} why this user cannot pause writes and demote the master
  */
 async function unavailableCommands({ master, replicas }) {

@@ -30,7 +30,9 @@ const withRetry = (check) => check().catch(check);
  */
 async function checkPermissions({ topology, mode, options }, to) {
   const [denied, ofApps] = await Promise.all([
-    mode === 'held' ? unavailableCommands(topology) : [],
+    mode === 'held'
+      ? unavailableCommands({ master: topology.master, replicas: topology.candidates(to) })
+      : [],
     appAccessProblems(topology.master, topology.candidates(to), options)
   ]);
   const [problem] = [...denied, ...ofApps];
