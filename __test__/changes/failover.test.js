@@ -205,6 +205,7 @@ describe('a failover whose servers change', { concurrency: 2 }, () => {
       await replicas[0].cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
       await master.cli('SET', 'key', 'value');
     },
+    'too few for a failover': ({ sentinels }) => Promise.all(sentinels.slice(1).map((one) => one.stop())),
     NOPERM: ({ master }) => master.cli('ACL', 'SETUSER', 'default', '-client')
   };
   for (const [reason, change] of Object.entries(changes)) {

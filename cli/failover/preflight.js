@@ -32,6 +32,7 @@ const BLOCKING_TOPICS = ['configuration', 'sentinels', 'failover', 'tls', 'nodes
  * @property {string[]} replicas the replicas that can be promoted
  * @property {string[]} unfit those that only the Sentinels take for such. None of them is their first choice
  * @property {string[]} sentinels the Sentinels that replied
+ * @property {number} minSentinels how many of them the quorum and the majority need
  * @property {number} minReplicas the highest min-replicas-to-write
  * @property {number} failoverTimeout the Sentinels' failover-timeout, in ms
  * @property {number} distantRttMs the longest round trip to a server; 0 if all servers are near
@@ -51,7 +52,7 @@ function planOf(facts) {
   const versions = [...informed, ...nodes].map(({ version }) => Number.parseFloat(version ?? ''));
   const isValkey = nodes.every(({ flavour }) => flavour === 'Valkey');
   const roundTrip = Math.max(...[...informed, ...nodes].map(({ rtt = 0 }) => rtt));
-  const { candidates, unfit } = playFailover(facts, {});
+  const { candidates, unfit, spareVotes = 0 } = playFailover(facts, {});
 
   return {
     distantRttMs: roundTrip > MAX_NEAR_RTT_MS ? roundTrip : 0,
@@ -60,6 +61,7 @@ function planOf(facts) {
     replicas: candidates.filter((address) => !unfit.includes(address)),
     unfit,
     sentinels: informed.map(({ address }) => address),
+    minSentinels: informed.length - spareVotes,
     minReplicas: Math.max(0, ...nodes.map(({ minReplicas }) => minReplicas ?? 0)),
     failoverTimeout: master?.failoverTimeout ?? 180_000,
     coordinated: isValkey && versions.every((version) => version >= 9),

@@ -59,6 +59,10 @@ async function checkRoles({ topology, plan }, leader, to) {
     throw new Error(`${plan.master} is no longer the master`);
   if (role === undefined) throw new Error(`${plan.master} does not reply to ROLE`);
   if (masters.length === 0) throw new Error('no Sentinel replies');
+  if (masters.length < plan.minSentinels)
+    throw new Error(
+      `${masters.length} of ${plan.sentinels.length} Sentinels replied, too few for a failover`
+    );
   if (isBusy) throw new Error('another failover is in progress');
   if (lag) throw new Error(lag);
   if (!isPreferred) throw new Error(`${leader.address} does not confirm that it would select ${to}`);

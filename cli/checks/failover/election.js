@@ -234,8 +234,8 @@ function describeVictory(scene) {
 
 /**
  * @param {Scene} scene
- * @returns {{hasLeader: boolean, leaders: SentinelFacts[], findings: Finding[]}} if the election fails, `leaders`
- *   has all Sentinels, so that the faults of the later steps are reported too
+ * @returns {{hasLeader: boolean, leaders: SentinelFacts[], findings: Finding[], spareVotes?: number}} if the election
+ *   fails, `leaders` has all Sentinels, so that the faults of the later steps are reported too
  */
 function elect(scene) {
   const { remaining } = scene;
@@ -246,7 +246,8 @@ function elect(scene) {
 
   // SENTINEL FAILOVER makes any Sentinel the leader.
   const leaders = scene.isPlanned ? remaining : won.map(({ sentinel }) => sentinel);
-  return { hasLeader: true, leaders, findings: [...describeVictory(scene), ...doubtsAbout(won)] };
+  const spareVotes = Math.max(...won.map(({ voters, needed }) => voters.length - needed));
+  return { hasLeader: true, leaders, spareVotes, findings: [...describeVictory(scene), ...doubtsAbout(won)] };
 }
 
 module.exports = { elect };

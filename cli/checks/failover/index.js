@@ -27,6 +27,7 @@ const { checkWrites } = require('./writes');
  *   depends on a missing fact
  * @property {Finding[]} findings the steps that fail, and the facts that are missing
  * @property {boolean} hasLeader whether a Sentinel can win the election
+ * @property {number} [spareVotes] how many more votes than necessary a Sentinel can get
  * @property {string[]} candidates the replicas that a leader could promote
  * @property {string[]} successors those of them that a leader would prefer
  * @property {string[]} unfit those of them that are listed twice, or follow another master
@@ -65,7 +66,7 @@ function playFailover(facts, planned) {
   const scene = new Scene(facts, planned);
 
   const election = elect(scene);
-  const { hasLeader } = election;
+  const { hasLeader, spareVotes } = election;
   // The Sentinels do not know the replicas of the real master.
   if (isMasterAReplica(facts)) return { ...none, hasLeader, findings: election.findings };
 
@@ -91,7 +92,7 @@ function playFailover(facts, planned) {
   const fails = isOutOfReach || findings.some(breaksFailover);
   const survives = !fails && findings.some(isDoubt) ? null : !fails;
   const unfit = candidates.filter((address) => isUnfit(address, scene));
-  return { survives, findings, hasLeader, candidates, successors, unfit };
+  return { survives, findings, hasLeader, spareVotes, candidates, successors, unfit };
 }
 
 module.exports = { isDoubt, playFailover };
