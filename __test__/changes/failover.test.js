@@ -198,6 +198,19 @@ describe('a failover whose servers change', { concurrency: 2 }, () => {
     assert.equal(await countLost(), 0);
   });
 
+  it('does not call a node the master that has stopped after its announcement', LONG, async (t) => {
+    const deployment = await sentinelsFor(t, { ...SOON, priorities: [10, 100] });
+    let isRequested = false;
+    const { ended } = await startBehindProxies(t, deployment, FAILOVER, async (command) => {
+      isRequested ||= command === REQUEST;
+      if (isRequested && command.startsWith('replicaof')) await deployment.replicas[0].stop();
+    });
+    const { code, text } = await ended;
+    assert.match(inOneLine(text), /was promoted\..* no longer confirms its role as master/);
+    assert.doesNotMatch(inOneLine(text), /is the master|does not replicate/);
+    assert.equal(code, 1);
+  });
+
   const changes = {
     'is no longer the master': ({ master, replicas }) =>
       master.cli('REPLICAOF', master.host, replicas[1].port),

@@ -12,7 +12,13 @@ const { deferSignals } = require('../terminal/signals');
 const { prepare, prepareAgain } = require('./prepare');
 const { restorePriorities } = require('./replica-priority');
 const { execute } = require('./run');
-const { describePlan, describeRefusal, createStepLog, questionFor } = require('./messages');
+const {
+  describeLostMaster,
+  describePlan,
+  describeRefusal,
+  createStepLog,
+  questionFor
+} = require('./messages');
 
 const USAGE = `usage: redis-native failover [options]
 
@@ -57,7 +63,8 @@ async function change(prepared, { to, json }) {
     const { from, to: master, waited, notes } = await execute(prepared, { to, log, signal });
     const exitCode = notes.length > 0 ? 1 : 0;
     const pause = waited === undefined ? '' : ` Writes were paused for ${(waited / 1000).toFixed(1)} s.`;
-    const roles = `${master} is the master${exitCode === 0 ? `, and ${from} a replica` : ''}.`;
+    const state = notes.includes(describeLostMaster(master)) ? 'was promoted' : 'is the master';
+    const roles = `${master} ${state}${exitCode === 0 ? `, and ${from} a replica` : ''}.`;
     if (json) sayJson({ exitCode, from, to: master, waited, notes, steps });
     else for (const line of [roles + pause, ...notes]) say(line);
     return exitCode;

@@ -72,6 +72,11 @@ function describeAgreement(masters, { sentinels }) {
 /** @param {string} cause */
 const describeLoss = (cause) => `Acknowledged writes may be lost: ${cause}.`;
 
+/** @param {string} address of the promoted node */
+const describeLostMaster = (address) =>
+  `${address} no longer confirms its role as master, so the Sentinels may promote another node. ` +
+  'Stop no other node, and run redis-native doctor.';
+
 /** @param {string[]} sentences with or without their full stops */
 const joinSentences = (sentences) => sentences.reduce((text, next) => `${text.replace(/\.$/, '')}. ${next}`);
 
@@ -97,6 +102,7 @@ module.exports = {
   createStepLog,
   describeAgreement,
   describeLoss,
+  describeLostMaster,
   describePlan,
   describeRefusal,
   joinSentences,

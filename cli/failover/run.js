@@ -6,7 +6,7 @@ const { TIMEOUT_MS: CONNECT_TIMEOUT_MS } = require('../connection/dial');
 const { roleOf } = require('../connection/instance');
 const { until } = require('../shared/until');
 const { unfinishedFailover } = require('./leader');
-const { describeAgreement, describeLoss, joinSentences } = require('./messages');
+const { describeAgreement, describeLoss, describeLostMaster, joinSentences } = require('./messages');
 const { withPreferredReplica } = require('./replica-priority');
 const { waitForStart } = require('./start');
 const { switchOver } = require('./switchover');
@@ -30,6 +30,8 @@ const { switchOver } = require('./switchover');
 const STABLE_TIMEOUT_MS = 15_000;
 /** With COORDINATED, the old master waits for the replica, at most for the Sentinel's failover-timeout. */
 const BY_SENTINEL_TIMEOUT_MS = 60_000;
+/** Long enough to ask a node again after a lost reply. */
+const ROLE_TIMEOUT_MS = 1000;
 
 /**
  * Leaves the failover to the Sentinels. From Valkey 9 on, the old master can pause its own writes, which
@@ -116,7 +118,10 @@ async function execute(prepared, context) {
   }, STABLE_TIMEOUT_MS);
 
   if (!isStable) {
-    notes.push(`${from} does not replicate from ${outcome.to} yet. Stop no other node until it does.`);
+    const [promoted] = topology.candidates(outcome.to);
+    const isMaster = async () => (await roleOf(promoted)).role === 'master';
+    if (promoted && !(await until(isMaster, ROLE_TIMEOUT_MS))) notes.push(describeLostMaster(outcome.to));
+    else notes.push(`${from} does not replicate from ${outcome.to} yet. Stop no other node until it does.`);
   }
   return { from, ...outcome, notes };
 }
