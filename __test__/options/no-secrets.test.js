@@ -128,8 +128,21 @@ describe("a connection string in Azure's form is refused without showing its pas
   it('in the options', () => {
     const isRefusal = (error) => error.name === 'ConfigurationError' && !inspect(error).includes(PASSWORD);
     const options = strings.flatMap((host) => [{ host }, { sentinels: [{ host }], name: 'mymaster' }]);
-    for (const given of [...options, ...strings.slice(0, 2)])
+    const withAt = `cache.test:6380,ssl=True,password=ab@${PASSWORD}`;
+    for (const given of [
+      ...options,
+      ...strings.slice(0, 3),
+      withAt,
+      { sentinels: [withAt], name: 'mymaster' }
+    ])
       assert.throws(() => new Redis(given, { lazyConnect: true }), isRefusal);
+  });
+
+  it('but credentials that only resemble it are accepted', () => {
+    for (const login of [':password=x', ':1,password=x', 'app:a,password=x', 'redis://app:1,password=x']) {
+      const { host, password } = new Redis(`${login}@cache.test`, { lazyConnect: true }).options;
+      assert.deepEqual([host, password], ['cache.test', login.split(':').at(-1)]);
+    }
   });
 });
 
@@ -147,7 +160,11 @@ it('a password among several Sentinels is ignored with a warning that does not s
     const env = { JAMBONES_REDIS_SENTINELS: list, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster' };
     assert.deepEqual(sentinelsOf(optionsFromEnvironment(env)), expected, list);
   }
-  for (const entry of [`password=${PASSWORD}`, { host: `password=${PASSWORD}` }])
+  for (const entry of [
+    `password=${PASSWORD}`,
+    `c.test:1,password=a@${PASSWORD}`,
+    { host: `password=${PASSWORD}` }
+  ])
     assert.deepEqual(sentinelsOf({ sentinels: [entry, ...expected], name: 'mymaster' }), expected);
 
   const warnings = warn.mock.calls.map((call) => call.arguments[0]).join('\n');

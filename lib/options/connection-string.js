@@ -9,6 +9,12 @@ const PLAIN_SCHEMES = ['redis:', 'valkey:'];
 const TLS_SCHEMES = ['rediss:', 'valkeys:'];
 
 /**
+ * As a URL, `host:6380,password=a@b` would have the end of its password as the host.
+ * @param {string} text
+ */
+const isAzureString = (text) => /^[^:@/,]+(?::\d+)?,(?:[^@,]*,)*\s*password\s*=/i.test(text);
+
+/**
  * Parses the constructor arguments of ioredis: a port, a host and options, each optional; a URL; the path of
  * a Unix socket; or an options object.
  * @param {any[]} args
@@ -58,6 +64,12 @@ function fromObject(given) {
 function fromString(given) {
   // Whitespace at the end may belong to a path, or to a password in the query.
   const text = given.includes('/') ? given.trimStart() : given.trim();
+  if (isAzureString(text)) {
+    throw new ConfigurationError(
+      'the address',
+      'has a password after the host; redis://user:password@host:port/db is expected'
+    );
+  }
   if (text.startsWith('//')) return fromUrl(`redis:${text}`);
   if (text.startsWith('unix://')) return fromSocketPath(text.slice('unix://'.length));
   if (text.includes('://')) return fromUrl(text);
@@ -135,4 +147,4 @@ function parse(text) {
   }
 }
 
-module.exports = { parseArguments };
+module.exports = { isAzureString, parseArguments };

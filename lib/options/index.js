@@ -2,7 +2,7 @@
 
 const { checkOptions, isUnset } = require('./check-options');
 const { hasPasswordSetting } = require('./configuration-error');
-const { parseArguments } = require('./connection-string');
+const { isAzureString, parseArguments } = require('./connection-string');
 const { SOCKET_TIMEOUT, WAITS_FOR_ANSWER } = require('./deadlines');
 const { withoutEmptyValues } = require('./empty-values');
 const { addImplicitDefaults } = require('./implicit-defaults');
@@ -203,7 +203,7 @@ function readChoices(options) {
 /** @param {any} sentinel an entry of the option `sentinels` */
 function isPasswordEntry(sentinel) {
   const host = sentinel?.host ?? sentinel;
-  return typeof host === 'string' && !host.includes('@') && hasPasswordSetting(host);
+  return typeof host === 'string' && (host.includes('@') ? isAzureString(host) : hasPasswordSetting(host));
 }
 
 /**
