@@ -49,6 +49,20 @@ describe('client tracking', () => {
     assert.deepEqual(await Promise.all(calls), ['', null]);
   });
 
+  it('gives a RESP2 client without REDIRECT no invalidation after a reconnection, as Redis does', async () => {
+    const client = place.viaProxy().on('error', () => {});
+    await client.client('TRACKING', 'ON');
+    const channels = [];
+    client.on('message', (channel) => channels.push(channel));
+
+    await Promise.all([nextEvent(client, 'close'), place.proxy.setMode('refuse')]);
+    await Promise.all([client.get('key'), place.proxy.setMode('pass')]);
+    await client.subscribe('news');
+    await place.server.cli('PUBLISH', 'news', 'text');
+    await pollUntil(() => channels.includes('news'));
+    assert.deepEqual(channels, ['news']);
+  });
+
   it('applies CLIENT CACHING to the next command of the application, although probes come between', async () => {
     const reads = {
       command: (client, key) => client.get(key),

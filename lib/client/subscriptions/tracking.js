@@ -186,6 +186,8 @@ class Tracking {
     const listener = this.#listener;
     if (listener === undefined || keys.length === 0) return;
     this.#untracked?.clear();
+    // In RESP2, the server sends invalidations only with REDIRECT.
+    if (listener.router.usesResp2 && this.#commands.accepted.at(-1)?.redirectId === undefined) return;
 
     const start = (listener.router.usesResp2 ? ['message', INVALIDATION_CHANNEL] : ['invalidate']).map(
       (word) => Buffer.from(word)
