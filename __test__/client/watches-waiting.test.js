@@ -185,14 +185,18 @@ it('a transaction conflicts if the server has not watched its key again after an
   assert.equal(await client.multi().set('b', 'mine').exec(), null);
 });
 
-it('a conflict is reported at the deadline although another caller has not sent its transaction', async (t) => {
-  const { client, server } = await setUp(t, { roundTrip: 0 });
-  await Promise.all([client.watch('k'), client.watch('k')]);
-  stateOf(client).core.watches.timeout = 600_000;
-  await server.cli('SET', 'k', 'theirs');
-  const conflict = client.withOptions({ deadline: 1000 }).multi().set('k', 'mine').exec();
-  assert.equal(await Promise.race([conflict, sleep(20_000, 'late', { ref: false })]), null);
-});
+for (const [name, options, ofCall] of [
+  ['its deadline', {}, { deadline: 1000 }],
+  ['commandDeadline', { commandDeadline: 1000 }, {}]
+])
+  it(`a conflict is reported at ${name} although another caller has not sent its transaction`, async (t) => {
+    const { client, server } = await setUp(t, { roundTrip: 0, ...options });
+    await Promise.all([client.watch('k'), client.watch('k')]);
+    stateOf(client).core.watches.timeout = 600_000;
+    await server.cli('SET', 'k', 'theirs');
+    const conflict = client.withOptions(ofCall).multi().set('k', 'mine').exec();
+    assert.equal(await Promise.race([conflict, sleep(20_000, 'late', { ref: false })]), null);
+  });
 
 it('with CLIENT TRACKING, a transaction that returns null has not been executed', async (t) => {
   const { client } = await setUp(t, { protocol: 3, roundTrip: 0 });

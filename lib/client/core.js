@@ -217,6 +217,7 @@ class Core {
     return new Watches({
       sink: () => this.#watchSink,
       deadline: this.deadline,
+      replyDeadline: deadlinesOf(this.options).connected,
       reportUnhandled: (reply) => this.reportUnhandled(reply)
     });
   }

@@ -108,6 +108,7 @@ function keyNamesOf(commands) {
 class Watches {
   #sink;
   #deadline;
+  #replyDeadline;
   #reportUnhandled;
   /**
    * The watched keys, indexed by their bytes.
@@ -149,11 +150,13 @@ class Watches {
    * @param {object} client
    * @param {() => import('../routing/sinks').CommandSink} client.sink returns the current destination of commands
    * @param {number} client.deadline the default deadline of a command
+   * @param {number} client.replyDeadline the default deadline for the reply of a connected server
    * @param {import('../core').Core['reportUnhandled']} client.reportUnhandled
    */
-  constructor({ sink, deadline, reportUnhandled }) {
+  constructor({ sink, deadline, replyDeadline, reportUnhandled }) {
     this.#sink = sink;
     this.#deadline = deadline;
+    this.#replyDeadline = replyDeadline;
     this.#reportUnhandled = reportUnhandled;
   }
 
@@ -432,7 +435,7 @@ class Watches {
    * @returns {Promise<any[]>}
    */
   async #sendConditional({ commands, flags, deadline }, used) {
-    const end = performance.now() + deadline;
+    const end = performance.now() + (flags & USER_TIMEOUT ? deadline : this.#replyDeadline);
     const since = used.reduce((first, entry) => Math.min(first, entry.since), this.#openSince ?? Infinity);
     const isValid = used.every(({ invalidated }) => !invalidated);
     const isUnchanged = this.#results.areUnchanged(isValid ? since : -1);
@@ -455,7 +458,7 @@ class Watches {
       const replies = await reply;
       if (replies.at(-1) !== null && (condition?.isMet ?? isUnchanged)) return replies;
 
-      await this.#waitForOthers(used, flags & USER_TIMEOUT ? end : Infinity);
+      await this.#waitForOthers(used, end);
       return conflictReplies(commands, flags);
     } finally {
       this.#unwatches.onExecResult();
@@ -477,7 +480,7 @@ class Watches {
    * Delays a conflict until all callers that read the old value have sent their transactions. Otherwise the next
    * attempt of this caller could not be distinguished from theirs.
    * @param {WatchedKey[]} used
-   * @param {number} end the deadline that the application has set, or Infinity
+   * @param {number} end the deadline of the transaction
    */
   #waitForOthers(used, end) {
     const invalidations = Promise.all(used.map((entry) => entry.onConflict()));
