@@ -9,6 +9,9 @@ const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 /** @typedef {import('node:child_process').ChildProcess} Worker */
 /** @typedef {(program: string, features: string[], seed: number) => Promise<string | undefined>} Run resolves to the failure */
 
+/** A process keeps the ports that it has used, so a long run would leave none for other tests. */
+const RUNS_PER_WORKER = 200;
+
 /**
  * @param {Worker} worker
  * @param {import('./run').Job} job
@@ -33,6 +36,8 @@ async function startPool({ parallel, client }) {
   const idle = Array.from({ length: parallel }, () => undefined);
   /** @type {Array<(worker: Worker | undefined) => void>} */
   const waiting = [];
+  /** @type {WeakMap<Worker, number>} */
+  const runCounts = new WeakMap();
   /** @type {() => Promise<Worker | undefined>} */
   const acquire = async () =>
     idle.length > 0 ? idle.pop() : new Promise((resolve) => waiting.push(resolve));
@@ -40,8 +45,12 @@ async function startPool({ parallel, client }) {
     async run(program, features, seed) {
       const worker = (await acquire()) ?? fork(`${__dirname}/worker.js`, { execArgv: [] });
       const failure = await ask(worker, { program, features, seed, client, tls: { ca, ...server } });
+      const runs = (runCounts.get(worker) ?? 0) + 1;
+      runCounts.set(worker, runs);
+      if (runs === RUNS_PER_WORKER && worker.connected) worker.disconnect();
+
       // A worker ends after a failure, so that the next run is not affected.
-      const next = failure === undefined ? worker : undefined;
+      const next = failure === undefined && worker.connected ? worker : undefined;
       if (waiting.length > 0) waiting.shift()?.(next);
       else idle.push(next);
       return failure;
