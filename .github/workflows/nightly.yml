@@ -286,7 +286,7 @@ jobs:
           persist-credentials: false
       # These seeds have passed before, so a failure means that the code has changed.
       - env:
-          SEED: 7000000..7000500
+          SEED: 7000000..7005000
         run: cargo test --release --no-default-features --lib tests::failover -- --nocapture
 
   supply-chain:
