@@ -129,6 +129,12 @@ async function setPriority(nodes, priority) {
 }
 
 /**
+ * @param {Instance} node
+ * @returns {Promise<[name: string, priority: string]>}
+ */
+const askPriority = ({ client }) => client.call('config', 'get', 'replica-priority');
+
+/**
  * Gives each node with the priority 0 the priority in its file, which is 0 only if the operator has chosen that.
  * @param {Instance[]} nodes
  * @param {number[]} priorities in their files
@@ -137,7 +143,7 @@ async function setPriority(nodes, priority) {
 async function raisePriorities(nodes, priorities) {
   const neverPromoted = [];
   for (const [i, node] of nodes.entries()) {
-    const [, current] = await node.client.call('config', 'get', 'replica-priority');
+    const [, current] = await askPriority(node);
     // An interrupted run may have set the priority without saving it.
     await setPriority([node], Number(current) || priorities[i]);
     if (current !== '0') continue;
@@ -164,9 +170,7 @@ async function precedesLock(old, users, nodes) {
   const rules = await old.client.call('acl', 'list');
   if (users.some((user) => rules.some((rule) => rule.startsWith(`user ${user} on `)))) return true;
 
-  const replies = await Promise.all(
-    nodes.map(({ client }) => client.call('config', 'get', 'replica-priority'))
-  );
+  const replies = await Promise.all(nodes.map(askPriority));
   return replies.every(([, priority]) => priority === '0');
 }
 
@@ -281,9 +285,7 @@ async function checkOldIsUnused(deployment) {
  * @param {Instance} master
  */
 async function checkPriorities(nodes, master) {
-  const replies = await Promise.all(
-    nodes.map(({ client }) => client.call('config', 'get', 'replica-priority'))
-  );
+  const replies = await Promise.all(nodes.map(askPriority));
   const addresses = nodes.map(({ address }) => address);
   const neverPromoted = addresses.filter((_, i) => replies[i][1] === '0');
 

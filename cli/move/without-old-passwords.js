@@ -2,6 +2,7 @@
 
 // Removes the apps' old password from one server for the duration of a test.
 
+const { isErrorReply } = require('../connection/instance');
 const { until } = require('../shared/until');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { say } = require('../terminal/say');
@@ -29,7 +30,7 @@ async function restorePasswords({ address, client, users, saveCommand, reconnect
     try {
       await connection.call(...saveCommand);
     } catch (/** @type {any} */ error) {
-      if (error.name !== 'ReplyError') return false;
+      if (!isErrorReply(error)) return false;
       say(`${address} has the old password again, but could not save its configuration: ${error.message}`);
     }
     return true;
