@@ -232,12 +232,16 @@ it('the worker outlasts a deadline, and shuts down while Redis is down', async (
 describe('the worker of a consumer group', { concurrency: 2 }, () => {
   const code = exampleWith('xreadgroup');
 
-  async function startWorker(t, redis) {
+  async function startWorker(t, redis, attempt = () => undefined) {
     const work = await start(code, { redis }, 'work').ended;
     const handled = [];
     const controller = new AbortController();
     t.after(() => controller.abort());
-    work('first', ([, task]) => handled.push(task), controller.signal);
+    const handle = ([, task]) => {
+      attempt(task);
+      handled.push(task);
+    };
+    work('first', handle, controller.signal);
     return handled;
   }
 
@@ -253,6 +257,41 @@ describe('the worker of a consumer group', { concurrency: 2 }, () => {
     const handled = await startWorker(t, redis);
     await pollUntil(async () => handled.length > 0 && (await redis.xpending('tasks', 'workers'))[0] === 0);
     assert.deepEqual([handled, deliveries], [['transcribe'], 2]);
+  });
+
+  const addTasks = (redis, task, length) =>
+    Promise.all(Array.from({ length }, () => redis.xadd('tasks', '*', 'task', task)));
+
+  it('handles new entries, and retries others, behind entries that always fail', async (t) => {
+    const { redis } = await standalone(t);
+    await addTasks(redis, 'broken', 11);
+    await addTasks(redis, 'fails once', 1);
+    await addTasks(redis, 'valid', 500);
+
+    const failures = [];
+    const handled = await startWorker(t, redis, (task) => {
+      if (task === 'valid' || (task === 'fails once' && failures.includes(task))) return;
+      failures.push(task);
+      throw new Error(task);
+    });
+    await pollUntil(
+      async () => handled.length === 501 && (await redis.xpending('tasks', 'workers'))[0] === 11
+    );
+    assert.ok(failures.length < 200, `${failures.length} failed attempts have delayed the valid entries`);
+  });
+
+  it('leaves the backlog to other workers while its handler fails, and then catches up', async (t) => {
+    const { redis } = await standalone(t);
+    await addTasks(redis, 'valid', 200);
+
+    let recoversAt;
+    let failures = 0;
+    const handled = await startWorker(t, redis, () => {
+      recoversAt ??= Date.now() + 1000;
+      if (Date.now() < recoversAt) throw new Error(`failure ${++failures}`);
+    });
+    await pollUntil(() => handled.length === 200);
+    assert.ok(failures < 20, `${failures} failed attempts in a second`);
   });
 
   it('continues after a hang of the master', async (t) => {
