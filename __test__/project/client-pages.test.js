@@ -104,11 +104,11 @@ describe('the example', () => {
     ]);
   });
 
-  example('that adds a caller again', 'nextCaller', async (t, run) => {
+  example('that adds a person to the queue again', 'nextPerson', async (t, run) => {
     const server = await redisFor(t);
     const helpers = createHelpers({ host: server.host, port: server.port });
     t.after(() => helpers.client.disconnect());
-    const nextCaller = await run({}, 'nextCaller');
+    const nextPerson = await run({}, 'nextPerson');
 
     /** Two verbs end while the server hangs. Returns the callers whom later verbs get. */
     async function servedAfterHang(take) {
@@ -130,7 +130,7 @@ describe('the example', () => {
     }
 
     assert.deepEqual(await servedAfterHang(() => helpers.retrieveFromSortedSet('queue')), ['carol']);
-    assert.deepEqual(await servedAfterHang(nextCaller), ['alice', 'bob', 'carol']);
+    assert.deepEqual(await servedAfterHang(nextPerson), ['alice', 'bob', 'carol']);
   });
 
   example('that waits for a replica', 'waitReplicas: 1', async (t, run) => {
