@@ -10,9 +10,12 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { format, promisify } = require('node:util');
+const { Redis } = require('../..');
 const { toolScript } = require('../../scripts/common/npm-packages');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
+const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { textOf } = require('../consumers/docs');
 const { QUICK_SENTINELS, clientFor, proxiesFor, redisFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
@@ -65,16 +68,39 @@ async function standalone(t) {
 }
 
 describe('the example', { concurrency: 4 }, () => {
-  const connect = exampleWith('new Redis');
-  itRuns('that connects prints what the page shows', [connect], async (t) => {
-    markAsRun(connect);
+  /** Defines the test of an example that creates a client. `serverFor` returns the address that it gets instead. */
+  function connects(title, part, serverFor) {
+    const code = exampleWith(part);
+    itRuns(`that connects ${title} prints what the page shows`, [code], async (t) => {
+      markAsRun(code);
+      const server = await serverFor(t);
+      if (!server) return t.skip('this server was built without TLS');
+
+      const { host, port, caFile } = server;
+      const local = code
+        .replace(/\b2?6379\b/, port)
+        .replace(/10\.0\.0\.\d+|127\.0\.0\.1|redis\.example\.com/g, host)
+        .replace('ca.crt', caFile);
+      const imported = code.includes('require(') ? { require: () => ({ Redis }) } : { Redis };
+      const variables = { ...imported, process: { env: { REDIS_PASSWORD: 'secret' } } };
+      const { lines, ended } = start(local, variables, 'redis.quit()');
+      await ended;
+      assert.deepEqual(lines, promisedBy(code));
+    });
+  }
+
+  connects('to a local Redis', 'require(', redisFor);
+  connects('with a deadline', 'commandDeadline', redisFor);
+  connects('with a URL', 'redis://', (t) => redisFor(t, { password: 'secret' }));
+  connects('with Sentinels', 'sentinels:', async (t) => {
     const { sentinels } = await sentinelsFor(t, { replicas: 0, sentinels: 1, quorum: 1, password: 'secret' });
-    const [{ host, port }] = sentinels;
-    const local = connect.replace(/10\.0\.0\.\d+/g, host).replace('26379', port);
-    const variables = { require: () => require('../..'), process: { env: { REDIS_PASSWORD: 'secret' } } };
-    const { lines, ended } = start(local, variables, 'redis.quit()');
-    await ended;
-    assert.deepEqual(lines, promisedBy(connect));
+    return sentinels[0];
+  });
+  connects('with TLS', 'tls:', async (t) => {
+    if (!(await supportsTls((await findRedis()).server))) return undefined;
+    const { ca, server } = await makeCertificates(temporaryFolder('guide-tls-'));
+    const { host, port } = await redisFor(t, { tls: { ca, ...server } });
+    return { host, port, caFile: ca };
   });
 
   const imports = exampleWith('import ');
@@ -84,20 +110,22 @@ describe('the example', { concurrency: 4 }, () => {
     fs.mkdirSync(path.join(cwd, 'node_modules/@jambonz'), { recursive: true });
     fs.symlinkSync(ROOT, path.join(cwd, 'node_modules/@jambonz/redis-native'));
     fs.symlinkSync(path.join(ROOT, 'node_modules/@types'), path.join(cwd, 'node_modules/@types'));
-    for (const name of ['app.mts', 'app.mjs']) fs.writeFileSync(path.join(cwd, name), imports);
+    fs.writeFileSync(path.join(cwd, 'app.mts'), imports);
 
     const { host, port } = await redisFor(t);
     const env = { ...process.env, JAMBONES_REDIS_HOST: host, JAMBONES_REDIS_PORT: String(port) };
     const node = (...args) => promisify(execFile)(process.execPath, args, { cwd, env });
     await node(
       toolScript('typescript', 'tsc'),
-      ...'--noEmit --strict --module nodenext --types node app.mts'.split(' ')
+      ...'--strict --module nodenext --types node app.mts'.split(' ')
     );
     assert.deepEqual((await node('app.mjs')).stdout.trim().split('\n'), promisedBy(imports));
   });
 
   for (const part of [
-    'withOptions',
+    "retry: 'always'",
+    'scanBufferStream',
+    'log(await redis.quit',
     'pipeline()',
     "hset('job",
     'watch(',
@@ -115,6 +143,15 @@ describe('the example', { concurrency: 4 }, () => {
       assert.deepEqual(lines, promisedBy(code));
     });
   }
+});
+
+it('the later commands of a pipeline do not wait for WAIT', async (t) => {
+  const { server, redis } = await standalone(t);
+  const results = redis.pipeline().set('first', 1).wait(1, 0).set('later', 1).exec();
+  await pollUntil(async () => (await server.cli('GET', 'later')) === '1');
+  await pollUntil(async () => /blocked_clients:1/.test(await server.cli('INFO', 'clients')));
+  redis.disconnect();
+  await results;
 });
 
 describe('after a lost reply', { concurrency: 4 }, () => {
@@ -138,7 +175,7 @@ describe('after a lost reply', { concurrency: 4 }, () => {
   it("`retry: 'always'` repeats a command, a pipeline and a transaction", async (t) => {
     const { redis, loseNextReply } = await standalone(t);
     loseNextReply();
-    const { lines, ended } = start(exampleWith('withOptions'), { redis });
+    const { lines, ended } = start(exampleWith("retry: 'always'"), { redis });
     await ended;
     assert.deepEqual(lines, ['2']);
 
@@ -168,7 +205,7 @@ describe('after a lost reply', { concurrency: 4 }, () => {
 
 const EVENTS = exampleWith("on('failover'");
 const SUBSCRIPTION = exampleWith('subscribe(');
-const WORKER = exampleWith('SIGTERM');
+const WORKER = exampleWith('blpop(');
 
 itRuns('the examples continue after a crash of the master', [EVENTS, SUBSCRIPTION, WORKER], async (t) => {
   const deployment = await sentinelsFor(t, { ...QUICK_SENTINELS, replicas: 1, sentinels: 1, quorum: 1 });
@@ -257,6 +294,21 @@ describe('the worker of a consumer group', { concurrency: 2 }, () => {
     const handled = await startWorker(t, redis);
     await pollUntil(async () => handled.length > 0 && (await redis.xpending('tasks', 'workers'))[0] === 0);
     assert.deepEqual([handled, deliveries], [['transcribe'], 2]);
+  });
+
+  const main = exampleWith('AbortController');
+  itRuns('starts, and stops at SIGTERM', [main], async (t) => {
+    const { server, redis } = await standalone(t);
+    const work = await start(code, { redis }, 'work').ended;
+    const signals = new EventEmitter();
+    t.after(() => signals.emit('SIGTERM'));
+
+    const { lines, ended } = start(main, { redis, work, process: signals });
+    await pollUntil(() => lines.length > 0);
+    signals.emit('SIGTERM');
+    await Promise.all([once(redis, 'end'), ended]);
+    assert.deepEqual(lines, promisedBy(main));
+    assert.equal((await server.cli('XPENDING', 'tasks', 'workers'))[0], 0);
   });
 
   const addTasks = (redis, task, length) =>
