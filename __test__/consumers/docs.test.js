@@ -46,6 +46,8 @@ const BLOCKS = {
   install: commandsWith('docs/installation.md', `npm install ${OURS}`),
   findAddon: commandsWith('docs/installation.md', 'grep node_modules/')
 };
+/** The README's commands that install a tarball. The first release on npm removes them. */
+const WITH_TARBALL = commandsOf('README.md').filter((commands) => commands.includes('$TARBALL'));
 /** Commands of the pages that run elsewhere. */
 const ELSEWHERE = [
   ...SLOW_CASES.map(({ block }) => block),
@@ -136,6 +138,7 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
       npm_config_cache: path.join(home, '.npm'),
       // npx asks as well, unless it thinks that it runs in CI.
       npm_config_yes: 'true',
+      TARBALL: tarball,
       JAMBONES_REDIS_HOST: address,
       JAMBONES_REDIS_PORT: String(port)
     };
@@ -217,6 +220,17 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
     assert.deepEqual(empty.asked.slice(before), []);
     await works(app, OURS);
   });
+
+  for (const commands of WITH_TARBALL) {
+    const isSwap = commands.includes(' swap ');
+    const name = isSwap ? HELPERS : OURS;
+    itRuns(`install the tarball as ${name}, as the README says`, [commands], async () => {
+      const app = isSwap ? makeApp('readme-jambonz', empty) : makeApp('readme-other', empty, {});
+      const { code, text } = await type(app, commands);
+      assert.equal(code, 0, text);
+      await works(app, name);
+    });
+  }
 
   it('swap an app from a clone whose path needs quoting', LONG, async () => {
     const app = makeApp('quoted', empty);

@@ -122,7 +122,7 @@ describe('the example', { concurrency: 4 }, () => {
     assert.deepEqual(lines.slice(-3), ['hello null', 'in-progress 200', 'alice']);
   });
 
-  const [helpers, variables, standalone] = readmeExamples;
+  const [helpers, standalone, variables] = readmeExamples;
   const [, sentinelVariables, standaloneVariables] = variables.split(/^#.*\n/m);
   const promised = /console\.log.+ \/\/ (.+\n)/.exec(helpers)[1];
 

@@ -99,7 +99,7 @@ describe('the steps of a release', () => {
       commandsWith('docs/installation.md', part)
     );
     assert.ok(readme.includes(swap) && readme.includes(install) && migration.includes(swap));
-    assert.doesNotMatch(readme + migration, /pack:vendor|The build|line of the output/);
+    assert.doesNotMatch(readme + migration, /pack:vendor|TARBALL|The build|line of the output/);
     for (const text of [read('README.md'), readme])
       assert.match(text.split('\n').slice(0, 60).join('\n'), /^npm run demo .+\nnpm test /m);
   });

@@ -9,8 +9,14 @@ const USAGE = `usage: node scripts/release/announce-npm.js
   Replaces the notice that the package is not on npm, and the commands that build a tarball, with the npm commands.`;
 
 const NOTICE = 'not on npm yet';
-/** The paragraph with the notice, the commands below it, and the paragraph that explains their output. */
-const TARBALL_STEPS = new RegExp(`^\\*\\*This package is ${NOTICE}.*?^\`{3}\n.*?^\`{3}\n\n.*?\n\n`, 'ms');
+const NOTICE_START = `^\\*\\*This package is ${NOTICE}`;
+/** @type {Record<string, RegExp>} */
+const TARBALL_STEPS = {
+  // The rest of the section.
+  'README.md': new RegExp(`${NOTICE_START}.*?(?=^## )`, 'ms'),
+  // The paragraph with the notice, the commands below it, and the paragraph that explains their output.
+  'MIGRATION.md': new RegExp(`${NOTICE_START}.*?^\`{3}\n.*?^\`{3}\n\n.*?\n\n`, 'ms')
+};
 
 /** @param {string} commands */
 const block = (commands) => `\`\`\`\n${commands}\n\`\`\``;
@@ -41,7 +47,7 @@ if (require.main === module) {
   for (const [page, paragraphs] of Object.entries(NPM_STEPS))
     fs.writeFileSync(
       path.join(ROOT, page),
-      read(page).replace(TARBALL_STEPS, `${paragraphs.join('\n\n')}\n\n`)
+      read(page).replace(TARBALL_STEPS[page], `${paragraphs.join('\n\n')}\n\n`)
     );
 }
 
