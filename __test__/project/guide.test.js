@@ -267,7 +267,7 @@ it('the worker outlasts a deadline, and shuts down while Redis is down', async (
 });
 
 describe('the worker of a consumer group', { concurrency: 2 }, () => {
-  const code = exampleWith('xreadgroup');
+  const code = exampleWith('xreadgroup(');
 
   async function startWorker(t, redis, attempt = () => undefined) {
     const work = await start(code, { redis }, 'work').ended;
