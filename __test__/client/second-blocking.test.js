@@ -57,7 +57,7 @@ for (const hasIdleConnection of [false, true])
       const { client, read } = await behindPausedWrite(t);
       const entries = read();
       client.disconnect();
-      await assert.rejects(entries, { code: 'ERR_REDIS_CLOSED' });
+      await assert.rejects(entries, { code: 'ERR_REDIS_CLOSED', executed: 'no' });
     });
   });
 

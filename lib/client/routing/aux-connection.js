@@ -20,6 +20,7 @@ const { forgetAtExit } = require('../../connection/exit');
 const { FAILURES } = require('../../connection/native/shared');
 const { commandError, unsentError } = require('../../connection/replies/failures');
 const { updateReference } = require('../../connection/sweeper');
+const { closedError } = require('../../errors');
 const { deadlinesOf } = require('../../options/deadlines');
 
 /**
@@ -458,8 +459,13 @@ class AuxConnection extends Connection {
   close() {
     clearInterval(this.#outageTimer);
     if (this.#state === 'closed' || this.#state === 'failed') return;
+
+    // A connection that is already open would send its requests at once, before the earlier ones.
+    const unsent = this.#earlier ? this.#takeRequests() : [];
     this.#submitHeld('closed');
     super.close();
+    for (const { pending } of unsent)
+      this.fail(pending, commandError(FAILURES.CLOSED, closedError().message, pending.name));
   }
 
   /** @param {import('../../types').Notice} notice */
