@@ -126,6 +126,11 @@ impl Flags {
             && !self.contains(Self::BLOCKING)
     }
 
+    /// True for a `SELECT` of JavaScript whose caller has stopped waiting.
+    pub fn is_expired_select(self) -> bool {
+        self.contains(Self::SELECT | Self::EXPIRED) && !self.contains(Self::INTERNAL)
+    }
+
     /// True if no caller waits for the reply.
     pub fn has_no_caller(self) -> bool {
         self.intersects(Self::EXPIRED | Self::INTERNAL | Self::REPLAY)

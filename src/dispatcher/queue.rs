@@ -6,8 +6,8 @@ use super::{Failure, Flags, Request};
 use crate::connection::Stream;
 use crate::replication::LostWrites;
 use crate::resp::Tape;
-use std::collections::VecDeque;
 use std::collections::vec_deque::IterMut;
+use std::collections::{BTreeSet, VecDeque};
 use std::io::{ErrorKind, IoSlice};
 
 /// Whether everything that may be sent was sent.
@@ -78,7 +78,8 @@ impl Queue {
         }
     }
 
-    /// The same for waiting requests. `failure_of` may change those that stay.
+    /// The same for waiting requests. `failure_of` may change those that stay. A `SELECT` keeps its place without a
+    /// caller, because later requests would run in another database.
     pub fn fail_waiting<'a>(
         &mut self,
         tape: &mut Tape,
@@ -86,16 +87,38 @@ impl Queue {
     ) {
         let before = (self.waiting.len(), self.undecided);
         (self.waiting_bytes, self.undecided) = (0, 0);
+        let mut has_kept_select = false;
         self.waiting.retain_mut(|request| {
             if let Some(failure) = failure_of(request) {
                 failure.settle(request, &self.lost, tape);
-                return false;
+                if !(request.flags.is_expired_select() && failure.ends_only_the_wait()) {
+                    return false;
+                }
+                has_kept_select = true;
             }
             self.waiting_bytes += request.len();
             self.undecided += usize::from(request.flags.contains(Flags::UNDECIDED));
             true
         });
+        if has_kept_select {
+            self.drop_repeated_selects();
+        }
         self.revision += u64::from((self.waiting.len(), self.undecided) != before);
+    }
+
+    /// Keeps expired `SELECT` requests from filling the queue. Of consecutive ones, the last for each database stays.
+    /// The very last one is not enough, because the server may lack its database.
+    fn drop_repeated_selects(&mut self) {
+        let mut later = BTreeSet::new();
+        for request in std::mem::take(&mut self.waiting).into_iter().rev() {
+            if !request.flags.is_expired_select() {
+                later.clear();
+            } else if !later.insert(request.database()) {
+                self.waiting_bytes -= request.len();
+                continue;
+            }
+            self.waiting.push_front(request);
+        }
     }
 
     /// Ends the waiting transactions with this flag as conflicts.

@@ -128,7 +128,8 @@ impl Dispatcher {
             && (self.node.is_failing_over() || link.retired().is_some());
         let mut retries = Vec::new();
         for (index, mut request) in sent.into_iter().enumerate() {
-            if request.flags.intersects(Flags::EXPIRED | Flags::INTERNAL) {
+            let is_unawaited = request.flags.intersects(Flags::EXPIRED | Flags::INTERNAL);
+            if is_unawaited && !request.flags.is_expired_select() {
                 continue;
             }
 

@@ -24,6 +24,8 @@ const createDatabaseSetting = (core) =>
     name: 'select',
     flags: SELECT,
     isRestoredByAddon: true,
+    // These are the codes of `ends_only_the_wait` in src/dispatcher/failure.rs.
+    staysQueuedAfter: ['ERR_REDIS_DEADLINE', 'ERR_REDIS_MAX_RETRIES', 'ERR_REDIS_AUTH'],
     argumentsOf: (database) => [String(database)],
     current: () => core.router.database,
     onWanted: (database) => core.router.setDatabase(database),
@@ -42,6 +44,7 @@ const createLoginSetting = (core) =>
     name: 'auth',
     flags: CHANGES_USER,
     isRestoredByAddon: false,
+    staysQueuedAfter: [],
     argumentsOf: (login) => login,
     current: () => /** @type {string[]} */ ([]),
     onConfirmed(login) {

@@ -3,6 +3,7 @@
 const { clearTimeout, setTimeout } = require('../../clock');
 const { IDEMPOTENT, MAX_DEADLINE_MS } = require('../../commands/delivery');
 const { RESUBSCRIBE_DELAY_MS } = require('../../connection/durations');
+const { markMayTakeEffect } = require('../../connection/replies/failures');
 const { ReplyError } = require('../../errors');
 const { WantedState, isGivenUp, mayHaveRun } = require('../wanted-state');
 
@@ -15,6 +16,7 @@ const { WantedState, isGivenUp, mayHaveRun } = require('../wanted-state');
  * @property {string} name the command that changes the setting
  * @property {number} flags its request flags
  * @property {boolean} isRestoredByAddon whether a new socket gets the value before JavaScript has seen the reply
+ * @property {string[]} staysQueuedAfter the error codes after which the addon still sends the command
  * @property {(value: T) => string[]} argumentsOf
  * @property {() => T} current returns the value that new connections get
  * @property {(value: T) => void} [onWanted] receives the value that the next command will find
@@ -72,11 +74,14 @@ class ConnectionSetting {
       this.#confirm(state, call, losses);
       return reply;
     } catch (/** @type {any} */ error) {
+      const staysQueued = error.executed === 'no' && this.#definition.staysQueuedAfter.includes(error.code);
       // If `connect()` has replaced the main connection, the new one may have begun with this value.
       const isElsewhere =
         main !== router.main || (hasCopy && (error.code === 'ERR_REDIS_DEADLINE' || isGivenUp(error)));
-      if (isElsewhere && error.executed === 'no') error.executed = 'maybe';
-      state.settle(call, mayHaveRun(error) || isElsewhere ? 'unknown' : 'no effect');
+      const mayTakeEffect = staysQueued || isElsewhere;
+
+      if (mayTakeEffect && error.executed === 'no') markMayTakeEffect(error);
+      state.settle(call, mayHaveRun(error) || mayTakeEffect ? 'unknown' : 'no effect');
       this.#publish(state);
       throw error;
     } finally {

@@ -38,6 +38,12 @@ const BY_CODE = Object.fromEntries(
 );
 
 /**
+ * For each error whose message begins with the command and its outcome, the rest of that message.
+ * @type {WeakMap<object, string>}
+ */
+const explanations = new WeakMap();
+
+/**
  * @param {number} index
  * @param {string} cause
  * @param {string} command
@@ -48,6 +54,8 @@ function commandError(index, cause, command, replies) {
   const Type = TYPES[code] ?? CommandError;
   const message = before ? `${command.toUpperCase()} ${before}: ${cause}${after}` : cause;
   const error = new Type(message, code, executed, command);
+  if (before) explanations.set(error, cause + after);
+
   // The reply is not enumerable, because it is the application's data and errors are logged.
   if (replies === undefined) return error;
   return Object.defineProperty(error, 'reply', { value: replies.at(-1), writable: true });
@@ -64,4 +72,26 @@ function unsentError({ code, message }, command) {
   return new Type(ownMessage, code, 'no', command);
 }
 
-module.exports = { commandError, unsentError };
+/**
+ * Corrects the error of an unsent command whose effect the client still applies.
+ * @param {CommandError} error
+ */
+function markMayTakeEffect(error) {
+  const { message } = error;
+  error.executed = 'maybe';
+  error.message = messageWithOutcome(error, error.command.name, 'may still take effect');
+  error.stack = String(error.stack).replace(message, () => error.message);
+}
+
+/**
+ * @param {{message: string}} error
+ * @param {string} command
+ * @param {string} outcome
+ * @returns {string} a message with the same cause. One that names no outcome stays as it is
+ */
+function messageWithOutcome(error, command, outcome) {
+  const explanation = explanations.get(error);
+  return explanation === undefined ? error.message : `${command.toUpperCase()} ${outcome}: ${explanation}`;
+}
+
+module.exports = { commandError, markMayTakeEffect, unsentError };
