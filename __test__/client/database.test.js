@@ -44,6 +44,16 @@ describe('a database chosen with select()', () => {
     assert.equal(await redis.cli('DBSIZE'), 0);
   });
 
+  it('does not turn off retryStrategy when the client is opened again', async (t) => {
+    const { redis, client } = await chosen(t, { retryStrategy: () => null });
+    await Promise.all([nextEvent(client, 'end'), client.disconnect()]);
+    await client.connect();
+
+    const events = ['end', 'reconnecting'].map((name) => nextEvent(client, name).then(() => name));
+    await redis.stop();
+    assert.equal(await Promise.race(events), 'end');
+  });
+
   it('is selected again after a reconnect, including database 0', async (t) => {
     const { redis, client } = await chosen(t, { db: 5 });
     const current = async () => /db=(\d+)/.exec(await client.client('INFO'))?.[1];

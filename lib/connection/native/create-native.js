@@ -29,15 +29,8 @@ function nativeNat(natMap) {
     .map(([from, to]) => ({ from: parseAddress(from), to: { host: to.host, port: Number(to.port) } }));
 }
 
-/**
- * Returns true if the application has its own retry strategy. Auxiliary connections do not call it.
- * @param {any} options
- * @param {string} strategy
- */
-const isAsked = (options, strategy) =>
-  Object.hasOwn(options, strategy) &&
-  options[strategy] !== undefined &&
-  !isDefaultStrategy(options[strategy]);
+/** @param {unknown} strategy @returns {boolean} whether it is the application's own retry strategy */
+const isCustom = (strategy) => strategy !== undefined && !isDefaultStrategy(strategy);
 
 /** The operating system accepts only whole seconds. @param {number} ms */
 const wholeSeconds = (ms) => Math.min(Math.ceil(ms / 1000), 32_767) * 1000;
@@ -52,9 +45,10 @@ function libraryName({ disableClientInfo, clientInfoTag: tag }) {
  * The options for the addon. Those with the same name and meaning are passed as they are. Unlike in
  * ioredis, `tls` also applies in Sentinel mode without `enableTLSForSentinelMode`, where ioredis uses plain text.
  * @param {Options} options
- * @param {boolean} [hasOwnTls] false for an auxiliary connection, which uses the TLS contexts of the main one
+ * @param {boolean} [isMain] false for an auxiliary connection, which uses the TLS contexts of the main one, and
+ *   calls no retry strategy
  */
-function nativeOptions(options, hasOwnTls = true) {
+function nativeOptions(options, isMain = true) {
   // V8 keeps 20 kB for each object that is used as a prototype. So the options, including inherited ones, are
   // copied instead of inherited.
   /** @type {any} */
@@ -74,8 +68,8 @@ function nativeOptions(options, hasOwnTls = true) {
     connectionName: text('connectionName', options.connectionName),
     library: libraryName(options),
     version,
-    tls: hasOwnTls ? nativeTls('tls', options.tls) : undefined,
-    sentinelTls: hasOwnTls && options.sentinels ? nativeTls('sentinelTLS', options.sentinelTLS) : undefined,
+    tls: isMain ? nativeTls('tls', options.tls) : undefined,
+    sentinelTls: isMain && options.sentinels ? nativeTls('sentinelTLS', options.sentinelTLS) : undefined,
     keepAlive: wholeSeconds(options.keepAlive || TCP_KEEP_ALIVE_MS),
     natMap: nativeNat(options.natMap),
     // Bun has no `enabled`.
@@ -85,7 +79,7 @@ function nativeOptions(options, hasOwnTls = true) {
     connectTimeout: options.connectTimeout || 2 ** 31,
     socketTimeout: /** @type {any} */ (options)[SOCKET_TIMEOUT],
     deadlines: deadlinesOf(options),
-    asksRetry: isAsked(options, 'retryStrategy') || isAsked(options, 'sentinelRetryStrategy'),
+    asksRetry: isMain && [options.retryStrategy, options.sentinelRetryStrategy].some(isCustom),
     maxRetries: typeof options.maxRetriesPerRequest === 'number' ? options.maxRetriesPerRequest : undefined,
     resp3: options.protocol === 3,
     listens: options.monitor === true
