@@ -4,6 +4,7 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
+const { freePort } = require('../../scripts/servers/free-ports');
 const { runChild } = require('../support/child');
 const { withServer } = require('../support/fixtures');
 
@@ -57,12 +58,12 @@ describe('a command that fails', () => {
     }
   });
 
-  for (const [reaction, more] of [
-    ['client.quit();'],
-    ['await null; client.quit(); client.quit();'],
-    ["client.disconnect(); process.nextTick(() => client.multi().get('k').exec());"],
-    ['client.connect();'],
-    ["client.get('k');", { enableOfflineQueue: false }]
+  for (const [reaction, errors, more] of [
+    ['client.quit();', /^ee$/],
+    ['await null; client.quit(); client.quit();', /^ee$/],
+    ["client.disconnect(); process.nextTick(() => client.multi().get('k').exec());", /^e{3,30}$/],
+    ['client.connect();', /^ee$/],
+    ["client.get('k');", /^e{3,30}$/, { enableOfflineQueue: false }]
   ]) {
     it(`does not freeze the process if the error listener runs ${reaction}`, async () => {
       const script = `
@@ -72,9 +73,30 @@ describe('a command that fails', () => {
         client.call('nonsense');`;
       const { code, stdout } = await runChild(script, { ...options, ...more });
       assert.equal(code, 0);
-      assert.match(stdout, /^e{3,30}$/);
+      assert.match(stdout, errors);
     });
   }
+
+  it('prints the rejection of an ignored connect(), and drops that of an ignored quit()', async () => {
+    const script = `
+      const client = new Redis(options).on('error', ({ code }) => console.log(code));
+      client.connect();
+      client.quit();
+      client.quit();`;
+    const { code, stdout, stderr } = await runChild(script, options);
+    assert.deepEqual([code, stdout], [0, '']);
+    assert.match(stderr, /^\[redis-native\] .*ERR_REDIS_CONNECTING.*\n$/);
+  });
+
+  it('emits one error for each failed attempt if the error listener calls connect()', async () => {
+    const script = `
+      const client = new Redis(options);
+      let [attempts, errors] = [0, 0];
+      client.on('connecting', () => ++attempts === 6 && process.exit(errors));
+      client.on('error', () => { errors++; client.connect(); });`;
+    const { code } = await runChild(script, { ...options, port: await freePort() });
+    assert.equal(code, 5);
+  });
 
   it('emits the errors of all unrelated calls that fail at once', async () => {
     const script = `

@@ -13,6 +13,10 @@ const KEEPS_STORES = Number.parseInt(process.versions.node, 10) < 24;
 /** Each message with one of these codes is emitted only once, because every new connection would repeat it. */
 const WARN_ONCE = new Set(['REDIS_COMMAND_UNAVAILABLE', 'REDIS_SENTINEL_POLLING', 'REDIS_SENTINEL_STRANGER']);
 
+/** @param {Error} error */
+const printError = (error) =>
+  console.error(escapeControlChars(`[redis-native] ${error.name}: ${messageWithCode(error)}`));
+
 /** Calls the application's listeners. */
 class ClientEvents {
   #client;
@@ -51,7 +55,7 @@ class ClientEvents {
   emitError(thrown) {
     const error = thrown instanceof Error ? thrown : new ConnectionError(thrown.message, thrown.code);
     if (this.hasListeners('error')) this.emit('error', error);
-    else console.error(escapeControlChars(`[redis-native] ${error.name}: ${messageWithCode(error)}`));
+    else printError(error);
   }
 
   /**
@@ -90,3 +94,4 @@ class ClientEvents {
 }
 
 exports.ClientEvents = ClientEvents;
+exports.printError = printError;

@@ -3,6 +3,8 @@
 const { nextTick } = require('../clock');
 const { commandArguments } = require('../commands/arguments');
 const { checkNode } = require('../connection/native/find-native');
+const { reportUnhandled } = require('../connection/unhandled');
+const { printError } = require('./events');
 const { monitor } = require('./lifecycle/monitor');
 const { statsOf } = require('../metrics/stats');
 const { readOptions } = require('../options');
@@ -49,8 +51,8 @@ class Redis extends ClientHandle {
    * @returns {Promise<void>}
    */
   connect(callback) {
-    const core = coreOf(this);
-    return nodeify(core.reportUnhandled(core.lifecycle.connect()), callback);
+    // Listeners of `error` call this method, so an emitted rejection would call them without end.
+    return nodeify(reportUnhandled(coreOf(this).lifecycle.connect(), printError), callback);
   }
 
   /**
@@ -161,8 +163,10 @@ class Redis extends ClientHandle {
    * @param {(error: unknown, reply?: 'OK') => void} [callback]
    */
   quit(callback) {
-    const core = coreOf(this);
-    return nodeify(core.reportUnhandled(core.lifecycle.quit()), callback);
+    const closed = coreOf(this).lifecycle.quit();
+    // A caller that ignores the result wants a closed client, and has one.
+    closed.catch(() => undefined);
+    return nodeify(closed, callback);
   }
 
   /** @param {boolean} [reconnect] true to reconnect instead of closing */
