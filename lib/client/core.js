@@ -243,7 +243,7 @@ class Core {
       isClosing: () => this.lifecycle.isClosing,
       isWatching: () => this.#watches.isActive,
       hasConnectionState: () =>
-        this.#watches.isActive || this.#tracking !== undefined || this.subscriber.size > 0,
+        this.#watches.isActive || this.#tracking !== undefined || !this.subscriber.isEmpty,
       onWatchesLost: () => this.#watches.lose(),
       onUnhandled: this.#onUnhandled,
       onNativeRequest: (request, connection) => this.#nativeCallbacks.handle(request, connection),
