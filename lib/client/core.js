@@ -112,7 +112,10 @@ class Core {
     );
     /** @readonly */
     this.cursors = new Cursors((name, args, flags) =>
-      metrics.sendInternal(() => this.#sink.request(name, args, flags, deadline))
+      // The command is sent as a group, so that `reconnectOnError` does not get its error.
+      metrics.sendInternal(() =>
+        this.#sink.requestGroup({ name, commands: [args], flags, timeout: deadline })
+      )
     );
     /** @readonly */
     this.scripts = new Scripts();
