@@ -154,11 +154,17 @@ class Lifecycle {
     return attempt;
   }
 
-  /** Replaces the socket of the main connection. Later commands go to the new socket. */
+  /**
+   * Makes later commands use new sockets. A blocking command that has an auxiliary connection to itself is not
+   * interrupted, and that connection closes afterwards.
+   */
   reconnect() {
-    const { main } = this.#router;
-    if (this.isConnected) main.batch.flush();
-    main.native.reconnect();
+    const { main, lastUsed } = this.#router;
+    for (const connection of new Set([main, lastUsed])) {
+      if (this.isConnected) connection.batch.flush();
+      connection.native.reconnect();
+    }
+    this.#router.retireAuxiliary();
     if (!this.#isClosing) this.#listener.onReconnectRequested();
   }
 

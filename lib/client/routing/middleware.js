@@ -8,7 +8,7 @@ const { snapshot } = require('../../connection/encode');
 const { ReplyError } = require('../../errors');
 const { NO_DEADLINE_MS, deadlinesOf } = require('../../options/deadlines');
 
-/** @typedef {Pick<import('../core').Core, 'lifecycle' | 'options' | 'reportUnhandled' | 'router'>} CoreParts */
+/** @typedef {Pick<import('../core').Core, 'lifecycle' | 'options' | 'reportUnhandled' | 'router' | 'sink'>} CoreParts */
 /** @typedef {import('./sinks').CommandSink} CommandSink */
 
 /** `reconnectOnError` returns this to reconnect and send the command again. */
@@ -64,6 +64,19 @@ function applyReconnectOnError(core, error) {
 }
 
 /**
+ * Sends a command again, together with the client's other commands. It gets a connection of its own only if the client
+ * has selected another database since the call, or does not send ordinary commands now.
+ * @param {CoreParts} core
+ * @param {Pick<CoreParts['router'], 'database' | 'main'>} origin what the client used at the time of the call
+ * @param {number} limit the milliseconds until the command's deadline
+ * @param {(sink: CommandSink) => Promise<any>} send
+ */
+function resend({ router, sink }, { database, main }, limit, send) {
+  const canShare = router.database === database && router.main === main && !sink.allowedCommands;
+  return canShare ? send(router.sink) : router.runAlone(send, { limit, database, main });
+}
+
+/**
  * Resends a command for as long as `reconnectOnError` asks for it, until the deadline or until the client closes.
  * @param {CoreParts} core
  * @param {CommandSink} sink
@@ -73,7 +86,7 @@ function withReconnectOnError(core, sink) {
   /** @type {CommandSink['request']} */
   const request = async (name, given, flags, timeout) => {
     const args = snapshot(given);
-    const { database, main } = core.router;
+    const origin = { database: core.router.database, main: core.router.main };
     const hasDeadline = flags & USER_TIMEOUT || deadlinesOf(core.options).rejected < NO_DEADLINE_MS;
     const end = performance.now() + (hasDeadline ? timeout : NO_DEADLINE_MS);
 
@@ -85,15 +98,7 @@ function withReconnectOnError(core, sink) {
         const left = Math.ceil(end - performance.now()) - delay;
         if (!applyReconnectOnError(core, error) || left < 1) throw error;
         if (delay > 0) await new Promise((resolve) => setTimeout(resolve, delay));
-
-        // The command is resent on an auxiliary connection, because the main one may have selected another
-        // database by now.
-        send = () =>
-          core.router.runAlone((aux) => aux.request(name, args, flags, left), {
-            limit: left,
-            database,
-            main
-          });
+        send = () => resend(core, origin, left, (target) => target.request(name, args, flags, left));
       }
     }
   };
