@@ -128,6 +128,15 @@ describe('a scan', () => {
     assert.equal(keyCount(await pagesFrom(cursor, () => client)), KEYS);
   });
 
+  it('restarts if an earlier page is read again after its end', async () => {
+    await fill('MSET');
+    const client = place.viaProxy();
+    const [checkpoint] = await client.scan('0', 'COUNT', 2000);
+    await pagesFrom(checkpoint, () => client);
+    await restartFor(client);
+    assert.equal(keyCount(await pagesFrom(checkpoint, () => client)), KEYS);
+  });
+
   it('has pages of the usual size once an interrupted scan has finished', async () => {
     await fill('MSET');
     const client = place.viaProxy();
@@ -142,16 +151,17 @@ describe('a scan', () => {
     assert.ok(calls <= pages.length + 1, `${calls} commands for ${pages.length} pages`);
   });
 
-  it('has pages of the usual size after a restart, if the earlier scans have finished', async () => {
+  it('has pages of the usual size from the second scan after a restart, if the earlier scans have finished', async () => {
     await fill('MSET');
     const client = place.viaProxy();
     await pagesFrom('0', () => client, 2);
     await restartFor(client);
+    assert.equal(keyCount(await pagesFrom('0', () => client, 10)), KEYS);
 
+    await place.server.cli('CONFIG', 'RESETSTAT');
     const pages = await pagesFrom('0', () => client, 10);
     const [, calls] = /cmdstat_scan:calls=(\d+)/.exec(await place.server.cli('INFO', 'commandstats'));
-    // Only the cursor of the last page is stale.
-    assert.ok(calls <= pages.length + 1, `${calls} commands for ${pages.length} pages`);
+    assert.equal(Number(calls), pages.length);
   });
 
   const random = seeded(1);

@@ -37,7 +37,8 @@ class OpenScans {
    */
   #previous = new Map();
   /**
-   * For each target, the cursor of the page that has last ended a scan. A caller that fails to process it reads it again.
+   * For each target, the cursor of the page that has last ended a scan. A caller that fails to process its last pages
+   * reads them again.
    * @type {Map<string, string>}
    */
   #lastPages = new Map();
@@ -82,15 +83,15 @@ class OpenScans {
     remember(this.#previous, next, previous);
   }
 
-  /** Makes the cursors of all unfinished scans stale, and those of the last pages. */
+  /** Makes the cursors of all unfinished scans stale, and those of the last finished scan of each target. */
   markStale() {
+    for (const [target, id] of this.#lastPages)
+      if (!this.#open.has(id)) this.#open.set(id, { target, waiting: 0, own: 0 });
+
     // The loop also visits the entries that it adds.
     for (const [id, { target }] of this.#open)
       for (const earlier of this.#previous.get(id) ?? [])
         if (!this.#open.has(earlier)) this.#open.set(earlier, { target, waiting: 0, own: 0 });
-
-    for (const [target, id] of this.#lastPages)
-      if (!this.#open.has(id)) this.#open.set(id, { target, waiting: 0, own: 0 });
 
     // The most recently returned cursors are added last, so that the limit removes others.
     for (const id of [...this.#open.keys(), ...this.#previous.keys()]) {
