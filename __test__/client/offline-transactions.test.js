@@ -3,6 +3,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { coreOf } = require('../../lib/client/handle');
 const { MIN_WATCH_TIMEOUT_MS } = require('../../lib/connection/durations');
 const { withProxy } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
@@ -111,6 +112,32 @@ describe('a transaction without the offline queue', () => {
 
     await client.watch('k');
     assert.equal(await client.multi().set('k', 'ours').exec(), null);
+  });
+
+  it('loses no update if another caller sends unwatch() after its rejected watch(), and tries again', async () => {
+    const client = await connect();
+    // A busy machine must not use up the time for which the first caller is protected.
+    Object.defineProperty(coreOf(client).watches, 'timeout', { get: () => 60_000, set() {} });
+    const read = () => client.watch('n').then(() => client.get('n'));
+    const commit = async (value) =>
+      Number(
+        (await client
+          .multi()
+          .set('n', Number(value) + 1)
+          .exec()) !== null
+      );
+
+    const outdated = await read();
+    await duringOutage(client, async () => {
+      await assert.rejects(read, OFFLINE);
+      await assert.rejects(client.unwatch(), OFFLINE);
+    });
+    const other = commit(await read()).then((commits) => commits || read().then(commit));
+    // No event marks a caller that waits. One that does not wait has committed within this time.
+    await Promise.race([other, sleep(300)]);
+
+    const commits = (await commit(outdated)) + (await other);
+    assert.deepEqual([commits, await client.get('n')], [1, '1']);
   });
 
   it('conflicts after a full queue has rejected the unwatch() of another caller', async () => {

@@ -38,6 +38,10 @@ class WatchSink {
     this.#core = core;
   }
 
+  get rejection() {
+    return this.#core.sink.rejection;
+  }
+
   /** @type {CommandSink['request']} */
   request(name, args, flags, timeout) {
     return this.#send(flags, timeout, (sink) => sink.request(name, args, flags, timeout));

@@ -298,9 +298,12 @@ class Watches {
     const unprotected = this.#lost.takeAll();
     for (const name of this.#keys.keys()) unprotected.push([name, 'waiting']);
 
-    const own = this.#keysOfUnwatch();
-    for (const entry of own) entry.releaseWatch();
-    if (own.length === 0) this.#addUnattributedUnwatch();
+    // Offline, the caller may be cleaning up after its rejected WATCH, and must not end the watch of another.
+    if (sink.rejection !== 'offline') {
+      const own = this.#keysOfUnwatch();
+      for (const entry of own) entry.releaseWatch();
+      if (own.length === 0) this.#addUnattributedUnwatch();
+    }
     this.#forgetAbandoned();
     this.#openSince = undefined;
     this.#serverWatch = undefined;
