@@ -115,9 +115,11 @@ describe("a connection string in Azure's form is refused without showing its pas
     `password=a,${PASSWORD},cache.test`
   ];
 
-  for (const variable of ['JAMBONES_REDIS_HOST', 'JAMBONES_REDIS_SENTINELS']) {
+  // As a list of Sentinels, the first two strings have a usable address, so they only cause a warning.
+  const refused = { JAMBONES_REDIS_HOST: strings, JAMBONES_REDIS_SENTINELS: strings.slice(2) };
+  for (const [variable, values] of Object.entries(refused)) {
     it(`in ${variable}`, () => {
-      for (const value of strings) {
+      for (const value of values) {
         const text = complaint({ [variable]: value, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster' });
         assert.match(text, new RegExp(`${variable} .*(password|credentials)`));
         isClean(text, PASSWORD, variable);
@@ -146,7 +148,7 @@ describe("a connection string in Azure's form is refused without showing its pas
   });
 });
 
-it('a password among several Sentinels is ignored with a warning that does not show it', (t) => {
+it('a password among the Sentinels is ignored with a warning that does not show it', (t) => {
   const warn = t.mock.method(process, 'emitWarning', () => {});
   const expected = ['a.test', 'b.test'].map((host) => ({ host, port: 26379 }));
   const sentinelsOf = (options) => new Redis({ ...options, lazyConnect: true }).options.sentinels;
@@ -154,13 +156,20 @@ it('a password among several Sentinels is ignored with a warning that does not s
   for (const list of [
     `a.test,b.test,password=${PASSWORD}`,
     `a.test:26379,b.test:26379,ssl=False,Password=${PASSWORD}=,abortConnect=False`,
+    `a.test,b.test,sentinelPassword=${PASSWORD}`,
+    `a.test,SENTINEL_PASSWORD=${PASSWORD},b.test:26379`,
     `a.test,password=a,${PASSWORD},b.test:26379`,
     `password=${PASSWORD}:1,a.test:26379,b.test:26379`
   ]) {
     const env = { JAMBONES_REDIS_SENTINELS: list, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster' };
     assert.deepEqual(sentinelsOf(optionsFromEnvironment(env)), expected, list);
   }
+  for (const list of [`a.test:26379,password=${PASSWORD}=,ssl=True`, `a.test,Password=${PASSWORD}`]) {
+    const env = { JAMBONES_REDIS_SENTINELS: list, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster' };
+    assert.deepEqual(sentinelsOf(optionsFromEnvironment(env)), [expected[0]], list);
+  }
   for (const entry of [
+    `sentinelPassword=${PASSWORD}`,
     `password=${PASSWORD}`,
     `c.test:1,password=a@${PASSWORD}`,
     { host: `password=${PASSWORD}` }

@@ -58,10 +58,12 @@ function maskedPath(file) {
 }
 
 /**
+ * Finds a setting such as `password=` or `sentinelPassword=`, except in the query of a URL. Azure's connection strings
+ * have one: `host:6380,password=...,ssl=True`. The prefix is bounded, so that a long value takes linear time.
  * @param {string} value
- * @returns {boolean} whether it is a connection string as Azure shows it: `host:6380,password=...,ssl=True`
+ * @returns {boolean}
  */
-const hasPasswordSetting = (value) => /(?<![\w?&])password\s*=/i.test(value);
+const hasPasswordSetting = (value) => /(?<![?&]\w{0,32})password\s*=/i.test(value);
 
 /**
  * Makes a value safe for an error message. It may be a URL with a password, so everything before the last `@`

@@ -65,8 +65,7 @@ function entriesOf(list) {
 }
 
 /**
- * Reads a list that contains `password=`. With one address, it is Azure's connection string, and is refused. With
- * several, it is a list of Sentinels, with which realtimedb-helpers connects.
+ * Reads a list that contains `password=`. It is accepted, because realtimedb-helpers connects with such a list.
  * @param {string} list
  * @returns {string[]}
  */
@@ -77,7 +76,7 @@ function entriesBesidePassword(list) {
   const addresses = entries.filter(
     (entry, i) => !entry.includes('=') && (i < passwordAt || /:\d+$/.test(entry))
   );
-  if (addresses.length < 2) throwInvalidEntry(list, LIST_FORMAT_ADVICE);
+  if (addresses.length === 0) throwInvalidEntry(list, LIST_FORMAT_ADVICE);
 
   warnOnce(
     `${SENTINELS} contains a password, which is ignored, as are later entries without a port`,
