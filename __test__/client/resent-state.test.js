@@ -43,6 +43,18 @@ describe('a command that is sent again after an unknown outcome', () => {
     assert.deepEqual(errors, []);
   });
 
+  it('does not keep disconnect() from waiting for later replies', async () => {
+    const client = fixture.viaProxy({ protocol: 3 });
+    await client.subscribe('channel');
+    await Promise.all([nextEvent(client, 'ready'), fixture.proxy.dropConnections()]);
+    await client.ping();
+
+    await fixture.proxy.setMode('delay', 20);
+    const count = client.incr('n');
+    client.disconnect();
+    assert.equal(await count, 1);
+  });
+
   it('is not reported as unexecuted', async () => {
     const client = fixture.viaProxy().on('error', () => {});
     await client.ping();
