@@ -526,8 +526,10 @@ declare namespace createHelpers {
      * If this is a number N, the waiting commands fail with `MaxRetriesPerRequestError` each time that the
      * connection has failed N + 1 times in a row. Losing an established connection counts as one failure. If
      * this is `null` or `false`, commands wait for days (docs/production.md) for a connection and for a
-     * reply. The queue limits, and any deadlines that you set, still apply. Default: no limit (20 in
-     * ioredis).
+     * reply. The queue limits, and any deadlines that you set, still apply. A second connection, which the
+     * client opens beside a blocking command (docs/compatibility.md), reconnects with the default delays,
+     * whatever `retryStrategy` returns. So if your delays are longer, its commands reach this limit sooner.
+     * Default: no limit (20 in ioredis).
      */
     maxRetriesPerRequest?: number | null | undefined;
     /**
@@ -592,8 +594,12 @@ declare namespace createHelpers {
      */
     name?: string | undefined;
     /**
-     * With `'slave'`, the client reads from a replica instead of the master. If no replica is healthy, it
-     * reads from the master. The values `'replica'` and `'slave-master'` mean the same. Default: `master`.
+     * With `'slave'`, the client reads from a replica instead of the master. If no replica is healthy when
+     * the client connects, it reads from the master until one is. If its replica hangs, the client moves to
+     * another healthy replica, and retries its reads there. If there is none, or if that replica does not
+     * reply to them either, the client waits. It does not move to the master then, because a slow read looks
+     * like a hang, and would stall the master too. The values `'replica'` and `'slave-master'` mean the same.
+     * Default: `master`.
      */
     role?: 'master' | 'replica' | 'slave' | 'slave-master' | undefined;
     /**

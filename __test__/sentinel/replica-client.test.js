@@ -18,10 +18,13 @@ test('a replica client reads what the master wrote and refuses writes at once', 
 });
 
 test('a replica client leaves a hung replica that the Sentinels report as down', async (t) => {
-  const deployment = await sentinelsFor(t, { ...QUICK_SENTINELS, replicas: 1, sentinels: 1, quorum: 1 });
+  const deployment = await sentinelsFor(t, { ...QUICK_SENTINELS, replicas: 2, sentinels: 1, quorum: 1 });
   const { client } = clientFor(t, deployment, { role: 'slave', commandDeadline: 20_000 });
   await pollUntil(async () => (await client.call('ROLE'))[0] === 'slave');
 
-  deployment.replicas[0].pause();
-  await pollUntil(async () => (await client.call('ROLE'))[0] === 'master');
+  const portOfNode = async () => Number((await client.config('GET', 'port'))[1]);
+  const port = await portOfNode();
+  deployment.replicas.find((replica) => replica.port === port).pause();
+  const other = deployment.replicas.find((replica) => replica.port !== port);
+  await pollUntil(async () => (await portOfNode()) === other.port);
 });

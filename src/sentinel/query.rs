@@ -47,7 +47,8 @@ pub struct Answer {
     pub others: Vec<String>,
     /// The master, and the replicas that the Sentinel can reach.
     pub nodes: Vec<Address>,
-    /// The replicas that the Sentinel regards as down.
+    /// The replicas that the Sentinel regards as down, if `node` is another replica. A slow read may be what keeps
+    /// them from replying, and it must not move to the master.
     pub down_replicas: Vec<Address>,
 }
 
@@ -199,6 +200,7 @@ impl Queries {
             replicas.iter().filter(|it| !has_flag(it, "s_down")).filter_map(node_address);
         let down = replicas.iter().filter(|it| has_flag(it, "s_down")).filter_map(node_address);
         Answer {
+            down_replicas: if node == master { Vec::new() } else { down.collect() },
             node: Some(node),
             epoch: details.get("config-epoch").and_then(|epoch| epoch.parse().ok()),
             master: if is_hidden { MasterState::Hidden } else { master_state(details) },
@@ -206,7 +208,6 @@ impl Queries {
             step: is_promoting(details).then(|| promotion_step(details, replicas)),
             others: Vec::new(),
             nodes: [master].into_iter().chain(reachable).collect(),
-            down_replicas: down.collect(),
         }
     }
 

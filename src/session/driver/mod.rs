@@ -127,6 +127,18 @@ impl Driver {
         }
     }
 
+    /// Replies do not pass through the session, so it looks for them before it decides whether to leave a replica.
+    fn check_caught_up(&mut self) {
+        let caught_up = {
+            let dispatcher = self.client.dispatcher();
+            let is_idle = dispatcher.queue().is_empty();
+            dispatcher.connection().filter(|it| is_idle || it.was_used()).map(|it| it.generation)
+        };
+        if let Some(generation) = caught_up {
+            self.handle(Input::ConnectionCaughtUp(generation));
+        }
+    }
+
     fn handle(&mut self, input: Input) {
         self.client.detect_process_pause(self.client.now());
         let is_resume = matches!(input, Input::ProcessResumed);
@@ -141,6 +153,7 @@ impl Driver {
             Input::SentinelUpdate(update) if is_auth_failure(&update.report) => {
                 self.resubscribe();
             }
+            Input::SentinelUpdate(_) if self.machine.may_have_slow_read() => self.check_caught_up(),
             _ => {}
         }
 

@@ -79,6 +79,9 @@ struct ConnectionState {
     role: Role,
     /// The node has the wrong role. Nothing is sent, but replies are accepted.
     is_demoted: bool,
+    /// A reader has left another node for this one, and may have retried the read that stalled that node. It does not
+    /// move again meanwhile, because that read would stall each replica in turn.
+    may_have_slow_read: bool,
     /// After a temporary refusal, commands wait until this time.
     resume_at: Option<Millis>,
     /// Until this time, writes wait for Sentinels that have not replied yet, because one may be leading a failover.
@@ -153,6 +156,7 @@ impl Machine {
             Input::NodeLoading(error) => self.on_node_loading(error),
             Input::DialFailed(generation, error) => self.on_dial_failed(now, generation, error),
             Input::ConnectionUsed(generation) => self.on_connection_used(generation),
+            Input::ConnectionCaughtUp(generation) => self.on_caught_up(generation),
             Input::ConnectionBusy(generation) => self.on_connection_busy(generation),
             // The driver handles this input.
             Input::ExecutionChecked => {}

@@ -285,6 +285,7 @@ impl Machine {
             node: node.clone(),
             role,
             is_demoted: false,
+            may_have_slow_read: self.policy.wanted == WantedRole::Replica && before.is_some(),
             resume_at: None,
             await_sentinels_until: if awaits_sentinels {
                 now + self.timeout_with_rtt(SENTINEL_WAIT_MS)

@@ -2,6 +2,7 @@
 
 use super::{ConnectionState, Machine, Phase};
 use crate::address::Address;
+use crate::client::Generation;
 use crate::config::WantedRole;
 use crate::connection::Role;
 use crate::error::Error;
@@ -188,9 +189,21 @@ impl Machine {
     fn needs_other_replica(&self, answer: &Answer) -> bool {
         self.connection.as_ref().is_some_and(|ConnectionState { node, role, silence, .. }| {
             let is_down = answer.down_replicas.contains(node)
+                && !self.may_have_slow_read()
                 && (silence.is_suspect() || self.view.all_report_down(node));
             is_down || self.is_fallback(*role)
         })
+    }
+
+    /// True from a reader's move to another node until [`crate::client::Input::ConnectionCaughtUp`].
+    pub fn may_have_slow_read(&self) -> bool {
+        self.connection.as_ref().is_some_and(|connection| connection.may_have_slow_read)
+    }
+
+    pub(super) fn on_caught_up(&mut self, generation: Generation) {
+        if let Some(current) = self.connection.as_mut().filter(|it| it.generation == generation) {
+            current.may_have_slow_read = false;
+        }
     }
 
     /// True if a replica is wanted, but the node was promoted, has lost its master, or was the only one available.
