@@ -1,9 +1,10 @@
 //! Authenticates and subscribes on new connections to a Sentinel.
 
+use super::error_reply::{is_unavailable, reply_text};
 use super::event::CHANNELS;
 use super::metered::{Allowance, Metered};
 use super::query::ADDRESS;
-use crate::error::{Error, is_unavailable_command};
+use crate::error::Error;
 use crate::login::Credentials;
 use futures_util::{Stream, StreamExt};
 use redis::aio::{MultiplexedConnection, PubSub};
@@ -113,8 +114,6 @@ impl Authenticated {
             |error| blame_login(convert(&error, credentials), auth_error.as_deref(), credentials);
         let mut events = PubSub::new(&no_handshake(), stream).await.map_err(failed)?;
 
-        let is_unavailable =
-            |error: &RedisError| reply_text(error).is_some_and(|it| is_unavailable_command(&it));
         let mut result = events.psubscribe(&["+*", "-*"]).await;
         // The discovery service of Redis Enterprise has no patterns. An ACL that denies them gets no second attempt,
         // because each denial is an entry in its `ACL LOG`.
@@ -144,11 +143,6 @@ impl Authenticated {
         tokio::spawn(driver);
         Ok((connection, self.allowance))
     }
-}
-
-/// The error reply that an error of the redis crate stands for.
-pub fn reply_text(error: &RedisError) -> Option<String> {
-    Some(format!("{} {}", error.code()?, error.detail().unwrap_or_default()))
 }
 
 /// The connection is authenticated already, and least-privilege ACLs deny `CLIENT SETINFO`.

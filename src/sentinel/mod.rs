@@ -1,6 +1,7 @@
 //! Communication with Sentinels: queries, events, one task for each Sentinel, and the view that clients share.
 
 mod connect;
+mod error_reply;
 mod event;
 mod group;
 mod metered;

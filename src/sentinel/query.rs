@@ -1,13 +1,13 @@
 //! Queries to one Sentinel, over a connection of the redis crate.
 
 use super::PeerReport;
-use super::connect::reply_text;
+use super::error_reply::is_unavailable;
 use super::event::SentinelEvent;
 use super::metered::Allowance;
 use crate::address::Address;
 use crate::config::{SentinelGroup, WantedRole};
 use crate::connection::unavailable_commands;
-use crate::error::{Error, is_unavailable_command};
+use crate::error::Error;
 use crate::outbox::Notice;
 use crate::time::Millis;
 use futures_util::future::join_all;
@@ -270,10 +270,6 @@ impl Queries {
         let costs: Vec<_> = missing.map(|&(_, command, cost)| (command, cost)).collect();
         unavailable_commands("a Sentinel", &costs)
     }
-}
-
-fn is_unavailable(error: &RedisError) -> bool {
-    reply_text(error).is_some_and(|reply| is_unavailable_command(&reply))
 }
 
 /// The state in the reply to `SENTINEL MASTER`.
