@@ -132,3 +132,13 @@ export type Notice =
 
 /** Selects the notice type with the given `kind`. */
 export type NoticeOf<K extends Notice['kind']> = Extract<Notice, { kind: K }>;
+
+/** A transaction that is ready to be sent. */
+export interface Transaction {
+  /** The commands from MULTI to EXEC. */
+  commands: import('./connection/encode').Argument[][];
+  flags: number;
+  deadline: number;
+  /** No shared WATCH may affect the transaction of a helper function. */
+  isHelper: boolean;
+}

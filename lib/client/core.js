@@ -4,7 +4,7 @@
 //
 // - `Lifecycle`: the status of a client, and the progress of closing it
 // - `Router`: the client's connections, and the choice of a connection for each command
-// - `Watches` or `PlainWatch`: the keys that callers have watched
+// - `SharedWatch` or `PlainWatch`: the keys that callers have watched
 // - `Subscriber`: the subscriptions
 // - `ConnectionSetting`: the database and the login, while a call changes them
 // - `Tracking`: the state of `CLIENT TRACKING`
@@ -30,7 +30,7 @@ const { Subscriber } = require('./subscriptions/subscriber');
 const { interruptTracking, restoreTracking, servesCache } = require('./subscriptions/tracking');
 const { PlainWatch } = require('./transactions/plain-watch');
 const { WatchSink } = require('./transactions/watch-sink');
-const { Watches } = require('./transactions/watches');
+const { SharedWatch } = require('./transactions/shared-watch');
 
 /** @typedef {import('./routing/sinks').CommandSink} CommandSink */
 /** @typedef {import('./transactions/inline-transaction').InlineTransaction} InlineTransaction */
@@ -215,9 +215,9 @@ class Core {
     return withMiddleware(this, this.#transaction ?? this.#tracking?.wrap(sink) ?? sink);
   }
 
-  /** @returns {Watches} */
+  /** @returns {SharedWatch} */
   #createWatches() {
-    return new Watches({
+    return new SharedWatch({
       sink: () => this.#watchSink,
       deadline: this.deadline,
       replyDeadline: deadlinesOf(this.options).connected,

@@ -1,7 +1,7 @@
 //! `WATCH` belongs to a connection. After the connection is lost, a watched key may have changed unnoticed.
 //!
 //! Callers share the connection, and each `EXEC` ends the watches of all. So JavaScript sends a `WATCH` of the remaining
-//! keys after each `EXEC` (`lib/client/transactions/watches.js`). The next transaction is *undecided* until the result of that `EXEC`
+//! keys after each `EXEC` (`lib/client/transactions/shared-watch/`). The next transaction is *undecided* until the result of that `EXEC`
 //! shows whether its keys have changed before.
 
 use super::{Failure, Flags, Queue, Request};

@@ -85,7 +85,7 @@ class PlainWatch {
   }
 
   /**
-   * @param {import('./watches').Transaction} transaction
+   * @param {import('../../types').Transaction} transaction
    * @returns {Promise<any[]>} the replies; the last one is null if a key has changed
    */
   execute({ commands, flags, deadline }) {

@@ -26,7 +26,7 @@ function markUnwatched(keys) {
  * @param {number} oldest a watch before this time is old
  * @returns {WatchedKey[]} the old keys, except those that a caller is most likely to need
  */
-function findUnclaimed(keys, oldest) {
+function findExcessKeys(keys, oldest) {
   const old = [...keys].filter((entry) => !entry.invalidated && entry.lastWatchTime < oldest);
   if (old.filter(({ maybeUnwatched }) => maybeUnwatched).length <= KEPT_WATCHES) return [];
 
@@ -37,4 +37,4 @@ function findUnclaimed(keys, oldest) {
   return old.filter(({ keyGroup }) => !kept.includes(keyGroup));
 }
 
-module.exports = { findUnclaimed, markUnwatched };
+module.exports = { findExcessKeys, markUnwatched };

@@ -5,7 +5,7 @@
  * `rejected`: only the caller of the rejected transaction has watched it.
  * `unwatched`: the rejected transaction uses it, and followed a WATCH of other keys.
  * @typedef {'waiting' | 'rejected' | 'unwatched'} Kind
- * @typedef {[name: string, kind: Kind]} LostKey
+ * @typedef {[name: string, kind: Kind]} UnprotectedKey
  */
 
 /** A full queue can reject new watches and their transactions without end. */
@@ -16,7 +16,7 @@ const MAX_KEYS = 1000;
  * ended the watches, but its caller may repeat it, and other callers know nothing of it. So the next transaction
  * with one of these keys conflicts, however long the outage has lasted.
  */
-class LostWatches {
+class RejectedCalls {
   /** @type {Map<string, Kind>} */
   #keys = new Map();
   #until = Infinity;
@@ -25,7 +25,7 @@ class LostWatches {
     return this.#keys.size === 0;
   }
 
-  /** @param {LostKey[]} keys */
+  /** @param {UnprotectedKey[]} keys */
   add(keys) {
     this.#until = Infinity;
     for (const [name, kind] of keys) if (this.#keys.size < MAX_KEYS) this.#keys.set(name, kind);
@@ -38,7 +38,7 @@ class LostWatches {
 
   /**
    * @param {string[]} names the keys of a new WATCH
-   * @returns {LostKey[]} those whose protection that WATCH replaces, which are now removed
+   * @returns {UnprotectedKey[]} those whose protection that WATCH replaces, which are now removed
    */
   takeRenewed(names) {
     const renewed = [...this.#keys].filter(
@@ -48,7 +48,7 @@ class LostWatches {
     return renewed;
   }
 
-  /** @returns {LostKey[]} */
+  /** @returns {UnprotectedKey[]} */
   takeAll() {
     const all = [...this.#keys];
     this.#keys.clear();
@@ -66,4 +66,4 @@ class LostWatches {
   }
 }
 
-exports.LostWatches = LostWatches;
+exports.RejectedCalls = RejectedCalls;

@@ -1,6 +1,6 @@
 'use strict';
 
-const { nextTick } = require('../../clock');
+const { nextTick } = require('../../../clock');
 
 /** @typedef {import('./watched-key').WatchedKey} WatchedKey */
 
@@ -11,7 +11,7 @@ const ROUNDING = 1e-6;
  * UNWATCH names no key, so with several callers it is unknown whose watch it ends. This class counts such commands.
  * When there are as many as callers, all of those callers have given up.
  */
-class UnattributedUnwatches {
+class AmbiguousUnwatches {
   #count = 0;
   #isAfterExec = false;
 
@@ -49,4 +49,4 @@ class UnattributedUnwatches {
   }
 }
 
-exports.UnattributedUnwatches = UnattributedUnwatches;
+exports.AmbiguousUnwatches = AmbiguousUnwatches;

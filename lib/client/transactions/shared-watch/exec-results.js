@@ -1,6 +1,6 @@
 'use strict';
 
-const { Condition } = require('../../connection/condition');
+const { Condition } = require('../../../connection/condition');
 
 /**
  * The results of the EXEC commands that have ended the server's watches, numbered from 1, and the transactions

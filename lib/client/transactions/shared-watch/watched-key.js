@@ -59,7 +59,7 @@ class WatchedKey {
   hold;
 
   /**
-   * @param {import('../../connection/encode').Argument} key
+   * @param {import('../../../connection/encode').Argument} key
    * @param {number} since the number of EXEC commands before the first WATCH of the key
    * @param {KeyOwner} owner
    */

@@ -15,7 +15,7 @@
 //
 // If both had watched `a`, then A's transaction would invalidate that key, and B would get null (`watched-key.js`).
 
-const { clearTimeout, performance, setTimeout } = require('../../clock');
+const { clearTimeout, performance, setTimeout } = require('../../../clock');
 const {
   IDEMPOTENT,
   INTERRUPTS_WATCH,
@@ -25,28 +25,26 @@ const {
   USER_TIMEOUT,
   WATCH,
   WRITE
-} = require('../../commands/delivery');
-const { keyPositions } = require('../../commands/key-positions');
-const { bytesOf, snapshot } = require('../../connection/encode');
-const { MAX_TIMER_MS, MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../../connection/durations');
-const { conflictReplies } = require('./conflict-replies');
+} = require('../../../commands/delivery');
+const { keyPositions } = require('../../../commands/key-positions');
+const { bytesOf, snapshot } = require('../../../connection/encode');
+const {
+  MAX_TIMER_MS,
+  MAX_WATCH_ROUND_TRIP_MS,
+  MIN_WATCH_TIMEOUT_MS
+} = require('../../../connection/durations');
+const { conflictReplies } = require('../conflict-replies');
 const { ExecResults } = require('./exec-results');
-const { LostWatches } = require('./lost-watches');
-const { UnattributedUnwatches } = require('./unattributed-unwatches');
-const { findUnclaimed, markUnwatched } = require('./unclaimed-keys');
-const { UncountedWatches } = require('./uncounted-watches');
+const { RejectedCalls } = require('./rejected-calls');
+const { AmbiguousUnwatches } = require('./ambiguous-unwatches');
+const { findExcessKeys, markUnwatched } = require('./old-key-limit');
+const { ExpectedTransactions } = require('./expected-transactions');
 const { WatchClock } = require('./watch-clock');
-const { NOT_QUEUED } = require('./watch-sink');
+const { NOT_QUEUED } = require('../watch-sink');
 const { WatchedKey } = require('./watched-key');
 
-/** @typedef {import('../../connection/encode').Argument} Argument */
-/**
- * @typedef {object} Transaction
- * @property {Argument[][]} commands from MULTI to EXEC
- * @property {number} flags
- * @property {number} deadline
- * @property {boolean} isHelper no WATCH may affect the transaction of a helper function
- */
+/** @typedef {import('../../../connection/encode').Argument} Argument */
+/** @typedef {import('../../../types').Transaction} Transaction */
 
 /** A caller may need this many round trips between WATCH and EXEC. */
 const ROUND_TRIPS_BEFORE_EXEC = 10;
@@ -60,7 +58,7 @@ const MAX_UNWATCHED_LENGTH = 4096;
 /**
  * @param {number} flags of a request
  * @param {number} timeout
- * @returns {import('../../connection/connection').Group} an empty transaction that is held whenever that request
+ * @returns {import('../../../connection/connection').Group} an empty transaction that is held whenever that request
  *   is. It clears the watches of the connection, and its reply tells whether a watched key has changed
  */
 const emptyTransaction = (flags, timeout) => ({
@@ -105,7 +103,7 @@ function keyNamesOf(commands) {
  * and only a helper's transaction can come between a WATCH and the next transaction of the application.
  * A transaction waits in the addon for the results of the EXEC commands since its WATCH (src/dispatcher/watched_keys.rs).
  */
-class Watches {
+class SharedWatch {
   #sink;
   #deadline;
   #replyDeadline;
@@ -130,9 +128,9 @@ class Watches {
   #waits = new Set();
   /** The number of WATCH commands that have not resolved yet. */
   #unresolved = 0;
-  #lost = new LostWatches();
-  #uncounted = new UncountedWatches();
-  #unwatches = new UnattributedUnwatches();
+  #rejected = new RejectedCalls();
+  #expected = new ExpectedTransactions();
+  #unwatches = new AmbiguousUnwatches();
   #results = new ExecResults();
   #clock = new WatchClock();
   /**
@@ -148,10 +146,10 @@ class Watches {
 
   /**
    * @param {object} client
-   * @param {() => import('../routing/sinks').CommandSink} client.sink returns the current destination of commands
+   * @param {() => import('../../routing/sinks').CommandSink} client.sink returns the current destination of commands
    * @param {number} client.deadline the default deadline of a command
    * @param {number} client.replyDeadline the default deadline for the reply of a connected server
-   * @param {import('../core').Core['reportUnhandled']} client.reportUnhandled
+   * @param {import('../../core').Core['reportUnhandled']} client.reportUnhandled
    */
   constructor({ sink, deadline, replyDeadline, reportUnhandled }) {
     this.#sink = sink;
@@ -203,7 +201,7 @@ class Watches {
     this.#openSince ??= this.#results.count;
     this.#serverWatch = {};
     this.#unresolved++;
-    const renewed = this.#lost.takeRenewed(keys.map(bytesOf));
+    const renewed = this.#rejected.takeRenewed(keys.map(bytesOf));
 
     const watched = holds.length === 0 ? this.#addWatch(keys) : undefined;
     const reply = this.#sink().request('watch', ['watch', ...keys], WATCH | flags, deadline);
@@ -217,7 +215,7 @@ class Watches {
       await added;
       return reply;
     } catch (error) {
-      if (renewed.length > 0) this.#lost.add(renewed);
+      if (renewed.length > 0) this.#rejected.add(renewed);
       for (const entry of await added) entry.releaseWatch();
       throw error;
     } finally {
@@ -249,9 +247,9 @@ class Watches {
     this.#expectDelayedCaller();
     // A caller that does not await its WATCH sends its transaction during the hold.
     const names = keys.map(bytesOf);
-    for (const name of names) this.#uncounted.add(name, 1, this.#delayedUntil);
+    for (const name of names) this.#expected.add(name, 1, this.#delayedUntil);
     await waitUntil(end, hold, this.#waits);
-    for (const name of names) this.#uncounted.take(name);
+    for (const name of names) this.#expected.take(name);
 
     // As any WATCH, it also protects a next transaction that uses other keys. An EXEC may have ended the first one.
     this.#openSince ??= this.#results.count;
@@ -274,7 +272,7 @@ class Watches {
       onDropped: (count, callers) => {
         this.#unwatches.onDropped(callers);
         // A delayed caller may have watched this key first, and cannot go on.
-        if (this.expectsDelayedCaller) this.#uncounted.add(name, count, this.#delayedUntil);
+        if (this.expectsDelayedCaller) this.#expected.add(name, count, this.#delayedUntil);
       },
       onUnused: () => this.#keys.delete(name)
     });
@@ -295,14 +293,14 @@ class Watches {
     const reply = sink.request('unwatch', ['unwatch'], unwatchFlags, deadline);
 
     // A caller whose own WATCH was rejected may send UNWATCH too, so each key may still have its caller.
-    const unprotected = this.#lost.takeAll();
+    const unprotected = this.#rejected.takeAll();
     for (const name of this.#keys.keys()) unprotected.push([name, 'waiting']);
 
     // Offline, the caller may be cleaning up after its rejected WATCH, and must not end the watch of another.
     if (sink.rejection !== 'offline') {
       const own = this.#keysOfUnwatch();
       for (const entry of own) entry.releaseWatch();
-      if (own.length === 0) this.#addUnattributedUnwatch();
+      if (own.length === 0) this.#addAmbiguousUnwatch();
     }
     this.#forgetAbandoned();
     this.#openSince = undefined;
@@ -311,19 +309,19 @@ class Watches {
     if (check) this.#restoreAfter(check);
     else this.#rewatch().isWatched.then((isWatched) => isWatched || this.lose());
     if (unprotected.length === 0) return reply;
-    return this.#reportUnhandled(this.#loseIfRejected(reply, [], unprotected));
+    return this.#reportUnhandled(this.#recordIfRejected(reply, [], unprotected));
   }
 
-  #addUnattributedUnwatch() {
+  #addAmbiguousUnwatch() {
     this.#unwatches.add();
     markUnwatched(this.#keys.values());
-    this.#forgetUnclaimed();
+    this.#forgetExcessKeys();
   }
 
-  #forgetUnclaimed() {
+  #forgetExcessKeys() {
     if (this.expectsDelayedCaller) return;
     const oldest = this.#clock.now() - CONSUMED_WATCH_TIMEOUTS * this.timeout;
-    for (const entry of findUnclaimed(this.#keys.values(), oldest)) entry.forget();
+    for (const entry of findExcessKeys(this.#keys.values(), oldest)) entry.forget();
   }
 
   /** A single caller may watch several keys, too, and expects UNWATCH to forget their changes. */
@@ -345,7 +343,7 @@ class Watches {
   #forgetAbandoned() {
     for (const entry of this.#unwatches.findAbandoned(this.#keys.values())) {
       // One of the UNWATCH commands may have come from a caller without a watch.
-      this.#uncounted.add(bytesOf(entry.key), entry.count, this.#clock.now() + this.timeout);
+      this.#expected.add(bytesOf(entry.key), entry.count, this.#clock.now() + this.timeout);
       entry.forget();
     }
   }
@@ -356,55 +354,55 @@ class Watches {
    */
   execute(transaction) {
     const { commands, flags, deadline, isHelper } = transaction;
-    const mayBeWatched = this.#openSince !== undefined || !this.#uncounted.isEmpty || !this.#lost.isEmpty;
+    const mayBeWatched = this.#openSince !== undefined || !this.#expected.isEmpty || !this.#rejected.isEmpty;
     if (!this.#serverWatch && !this.isActive && (isHelper || !mayBeWatched))
       return this.#sink().requestGroup({ name: 'exec', commands, flags, timeout: deadline });
 
-    this.#forgetOld();
-    if (isHelper) this.#forgetUnclaimed();
+    this.#forgetConsumed();
+    if (isHelper) this.#forgetExcessKeys();
     const names = keyNamesOf(commands);
     const used = names.flatMap((name) => this.#keys.get(name) ?? []);
     const watched = [...this.#keys.keys()];
-    if (isHelper) return this.#loseIfRejected(this.#sendPlain(transaction, used), watched);
+    if (isHelper) return this.#recordIfRejected(this.#sendPlain(transaction, used), watched);
 
-    for (const name of names) if (!this.#keys.has(name) && this.#uncounted.take(name)) this.#openSince = -1;
-    const unprotected = this.#lost.hasAny(names) ? this.#lost.takeAll() : [];
+    for (const name of names) if (!this.#keys.has(name) && this.#expected.take(name)) this.#openSince = -1;
+    const unprotected = this.#rejected.hasAny(names) ? this.#rejected.takeAll() : [];
     if (unprotected.length > 0) this.#openSince = -1;
     else if (this.#openSince !== undefined && used.length === 0)
       for (const name of names) unprotected.push([name, 'unwatched']);
-    this.#lost.keepUntil(this.#clock.now() + CONSUMED_WATCH_TIMEOUTS * this.timeout);
+    this.#rejected.keepUntil(this.#clock.now() + CONSUMED_WATCH_TIMEOUTS * this.timeout);
 
     const isConditional = used.length > 0 || this.#openSince !== undefined;
     const replies = isConditional
       ? this.#sendConditional(transaction, used)
       : this.#sendPlain(transaction, used);
     for (const entry of this.#keys.values()) entry.maybeConsumed = true;
-    return this.#loseIfRejected(replies, watched, unprotected);
+    return this.#recordIfRejected(replies, watched, unprotected);
   }
 
   /**
    * @param {Promise<any>} reply of a transaction or UNWATCH that has already released its own watches
    * @param {string[]} names the keys that lose their protection if that request is not queued
-   * @param {import('./lost-watches').LostKey[]} [more] further such keys
+   * @param {import('./rejected-calls').UnprotectedKey[]} [more] further such keys
    */
-  #loseIfRejected(reply, names, more = []) {
+  #recordIfRejected(reply, names, more = []) {
     reply.catch(({ code }) => {
       if (!NOT_QUEUED.includes(code)) return;
-      this.#lost.add(more);
-      this.#lost.add(names.map((name) => [name, this.#keys.has(name) ? 'waiting' : 'rejected']));
+      this.#rejected.add(more);
+      this.#rejected.add(names.map((name) => [name, this.#keys.has(name) ? 'waiting' : 'rejected']));
     });
     return reply;
   }
 
   /** Forgets the watches that a transaction has ended a few seconds ago, as it would have at once in ioredis. */
-  #forgetOld() {
+  #forgetConsumed() {
     const now = this.#clock.now();
     const oldest = now - CONSUMED_WATCH_TIMEOUTS * this.timeout;
     for (const entry of this.#keys.values())
       if (entry.maybeConsumed && !entry.invalidated && entry.lastWatchTime < oldest) entry.forget();
 
-    this.#uncounted.expire(now);
-    this.#lost.expire(now);
+    this.#expected.expire(now);
+    this.#rejected.expire(now);
   }
 
   /**
@@ -557,4 +555,4 @@ class Watches {
   }
 }
 
-exports.Watches = Watches;
+exports.SharedWatch = SharedWatch;

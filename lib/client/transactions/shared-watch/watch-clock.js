@@ -1,6 +1,6 @@
 'use strict';
 
-const { clearTimeout, performance, setTimeout } = require('../../clock');
+const { clearTimeout, performance, setTimeout } = require('../../../clock');
 
 /** A request may take this many milliseconds longer than a round trip before the clock stops. */
 const MARGIN_MS = 100;

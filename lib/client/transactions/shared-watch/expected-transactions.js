@@ -4,7 +4,7 @@
  * Watches that no `WatchedKey` counts, although their callers may still send a transaction. Each aborts one
  * transaction with its key that would otherwise have no watch at all.
  */
-class UncountedWatches {
+class ExpectedTransactions {
   /** @type {Map<string, {count: number, until: number}>} */
   #byKey = new Map();
 
@@ -38,4 +38,4 @@ class UncountedWatches {
   }
 }
 
-exports.UncountedWatches = UncountedWatches;
+exports.ExpectedTransactions = ExpectedTransactions;
