@@ -8,9 +8,18 @@ const { nextTick } = require('../../../clock');
 const ROUNDING = 1e-6;
 
 /**
- * UNWATCH names no key, so with several callers it is unknown whose watch it ends. This class counts such commands.
- * When there are as many as callers, all of those callers have given up.
+ * @param {Iterable<WatchedKey>} keys all watched keys
+ * @returns {WatchedKey[]} the keys of the caller that sends UNWATCH, or none if that could be any of several
  */
+function keysOfUnwatch(keys) {
+  const all = [...keys];
+  const open = all.filter(({ maybeConsumed }) => !maybeConsumed);
+  // A wrong guess on a shared key would let an outdated transaction pass for that of the next caller.
+  const candidates = open.some(({ isShared }) => isShared) ? all : open;
+  return candidates.every(({ keyGroup }) => keyGroup === open[0].keyGroup) ? open : [];
+}
+
+/** Counts the UNWATCH commands whose caller is unknown. When there are as many as callers, all have given up. */
 class AmbiguousUnwatches {
   #count = 0;
   #isAfterExec = false;
@@ -50,3 +59,4 @@ class AmbiguousUnwatches {
 }
 
 exports.AmbiguousUnwatches = AmbiguousUnwatches;
+exports.keysOfUnwatch = keysOfUnwatch;

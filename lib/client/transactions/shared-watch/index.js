@@ -15,7 +15,7 @@
 //
 // If both had watched `a`, then A's transaction would invalidate that key, and B would get null (`watched-key.js`).
 
-const { clearTimeout, performance, setTimeout } = require('../../../clock');
+const { performance } = require('../../../clock');
 const {
   IDEMPOTENT,
   INTERRUPTS_WATCH,
@@ -28,19 +28,16 @@ const {
 } = require('../../../commands/delivery');
 const { keyPositions } = require('../../../commands/key-positions');
 const { bytesOf, snapshot } = require('../../../connection/encode');
-const {
-  MAX_TIMER_MS,
-  MAX_WATCH_ROUND_TRIP_MS,
-  MIN_WATCH_TIMEOUT_MS
-} = require('../../../connection/durations');
+const { MAX_WATCH_ROUND_TRIP_MS, MIN_WATCH_TIMEOUT_MS } = require('../../../connection/durations');
 const { conflictReplies } = require('../conflict-replies');
-const { ExecResults } = require('./exec-results');
-const { RejectedCalls } = require('./rejected-calls');
-const { AmbiguousUnwatches } = require('./ambiguous-unwatches');
-const { findExcessKeys, markUnwatched } = require('./old-key-limit');
-const { ExpectedTransactions } = require('./expected-transactions');
-const { WatchClock } = require('./watch-clock');
 const { NOT_QUEUED } = require('../watch-sink');
+const { AmbiguousUnwatches, keysOfUnwatch } = require('./ambiguous-unwatches');
+const { DelayedCallers } = require('./delayed-callers');
+const { ExecResults } = require('./exec-results');
+const { ExpectedTransactions } = require('./expected-transactions');
+const { findExcessKeys, markUnwatched } = require('./old-key-limit');
+const { RejectedCalls } = require('./rejected-calls');
+const { WatchClock } = require('./watch-clock');
 const { WatchedKey } = require('./watched-key');
 
 /** @typedef {import('../../../connection/encode').Argument} Argument */
@@ -50,8 +47,6 @@ const { WatchedKey } = require('./watched-key');
 const ROUND_TRIPS_BEFORE_EXEC = 10;
 /** A watch that a transaction or UNWATCH may have ended is forgotten after this many timeouts. */
 const CONSUMED_WATCH_TIMEOUTS = 3;
-/** A caller that has to wait sends its transaction within this many timeouts. */
-const DELAYED_CALLER_TIMEOUTS = 3;
 /** The server runs commands of other clients while it reads a larger transaction, and no key is watched then. */
 const MAX_UNWATCHED_LENGTH = 4096;
 
@@ -67,24 +62,6 @@ const emptyTransaction = (flags, timeout) => ({
   flags: TRANSACTION | NO_DATA | (flags & (WRITE | IDEMPOTENT | USER_TIMEOUT)),
   timeout
 });
-
-/**
- * @param {number} end a time of `performance.now()`
- * @param {Promise<unknown>} promise
- * @param {Set<() => void>} waits has a function that ends this wait, for as long as it lasts
- * @returns {Promise<void>} resolves when `promise` has settled, or at that time. The process stays alive until then
- */
-const waitUntil = (end, promise, waits) =>
-  new Promise((resolve) => {
-    const endWait = () => {
-      clearTimeout(timer);
-      waits.delete(endWait);
-      resolve();
-    };
-    const timer = setTimeout(endWait, Math.min(Math.max(0, end - performance.now()), MAX_TIMER_MS));
-    waits.add(endWait);
-    promise.then(endWait, endWait);
-  });
 
 /**
  * @param {Argument[][]} commands
@@ -119,13 +96,6 @@ class SharedWatch {
    * @type {number | undefined}
    */
   #openSince;
-  /** Until this time, a caller may send its transaction if its WATCH was held, or if closing has ended its wait. */
-  #delayedUntil = 0;
-  /**
-   * Each of these functions ends the wait of a held WATCH or of a delayed conflict.
-   * @type {Set<() => void>}
-   */
-  #waits = new Set();
   /** The number of WATCH commands that have not resolved yet. */
   #unresolved = 0;
   #rejected = new RejectedCalls();
@@ -133,6 +103,7 @@ class SharedWatch {
   #unwatches = new AmbiguousUnwatches();
   #results = new ExecResults();
   #clock = new WatchClock();
+  #delayed = new DelayedCallers(this.#clock, () => this.timeout);
   /**
    * Identifies the last WATCH, unless the server is known to watch no key.
    * @type {object | undefined}
@@ -165,8 +136,7 @@ class SharedWatch {
 
   /** Lets the waiting callers go on, because the client has closed. */
   end() {
-    if (this.#waits.size > 0) this.#expectDelayedCaller();
-    for (const endWait of this.#waits) endWait();
+    this.#delayed.releaseAll();
   }
 
   /** @param {WatchedKey[]} entries */
@@ -182,11 +152,7 @@ class SharedWatch {
 
   /** Whether a caller that had to wait may still send its transaction. */
   get expectsDelayedCaller() {
-    return this.#clock.now() < this.#delayedUntil;
-  }
-
-  #expectDelayedCaller() {
-    this.#delayedUntil = this.#clock.now() + DELAYED_CALLER_TIMEOUTS * this.timeout;
+    return this.#delayed.isExpected;
   }
 
   /**
@@ -244,11 +210,11 @@ class SharedWatch {
    * @param {number} end the deadline of the WATCH, as a time of `performance.now()`
    */
   async #addWatchAfter(hold, keys, end) {
-    this.#expectDelayedCaller();
+    this.#delayed.expect();
     // A caller that does not await its WATCH sends its transaction during the hold.
     const names = keys.map(bytesOf);
-    for (const name of names) this.#expected.add(name, 1, this.#delayedUntil);
-    await waitUntil(end, hold, this.#waits);
+    for (const name of names) this.#expected.add(name, 1, this.#delayed.until);
+    await this.#delayed.wait(hold, end);
     for (const name of names) this.#expected.take(name);
 
     // As any WATCH, it also protects a next transaction that uses other keys. An EXEC may have ended the first one.
@@ -272,7 +238,7 @@ class SharedWatch {
       onDropped: (count, callers) => {
         this.#unwatches.onDropped(callers);
         // A delayed caller may have watched this key first, and cannot go on.
-        if (this.expectsDelayedCaller) this.#expected.add(name, count, this.#delayedUntil);
+        if (this.expectsDelayedCaller) this.#expected.add(name, count, this.#delayed.until);
       },
       onUnused: () => this.#keys.delete(name)
     });
@@ -298,7 +264,7 @@ class SharedWatch {
 
     // Offline, the caller may be cleaning up after its rejected WATCH, and must not end the watch of another.
     if (sink.rejection !== 'offline') {
-      const own = this.#keysOfUnwatch();
+      const own = keysOfUnwatch(this.#keys.values());
       for (const entry of own) entry.releaseWatch();
       if (own.length === 0) this.#addAmbiguousUnwatch();
     }
@@ -328,15 +294,6 @@ class SharedWatch {
   #hasSeveralCallers() {
     if (this.#results.isAwaited || (this.#results.isPending && this.isActive)) return true;
     return [...this.#keys.values()].some(({ isShared }) => isShared);
-  }
-
-  /** @returns {WatchedKey[]} the keys of the caller that sends UNWATCH, or none if that could be any of several */
-  #keysOfUnwatch() {
-    const all = [...this.#keys.values()];
-    const open = all.filter(({ maybeConsumed }) => !maybeConsumed);
-    // A wrong guess on a shared key would let an outdated transaction pass for that of the next caller.
-    const candidates = open.some(({ isShared }) => isShared) ? all : open;
-    return candidates.every(({ keyGroup }) => keyGroup === open[0].keyGroup) ? open : [];
   }
 
   /** Ends the invalidations that only wait for callers that have sent UNWATCH. */
@@ -485,7 +442,7 @@ class SharedWatch {
    */
   #waitForOthers(used, end) {
     const invalidations = Promise.all(used.map((entry) => entry.onConflict()));
-    return waitUntil(end, invalidations, this.#waits);
+    return this.#delayed.wait(invalidations, end);
   }
 
   /**
