@@ -1,5 +1,11 @@
 'use strict';
 
+// Collects the commands after `multi({ pipeline: false })`, so that the transaction is sent as one request.
+//
+//   multi({ pipeline: false })    (nothing yet)
+//   set('k', 1)                   (nothing yet; the client itself replies QUEUED)
+//   exec()                        MULTI, SET k 1, EXEC
+
 const { BYTES, USER_TIMEOUT } = require('../../commands/delivery');
 const { snapshot } = require('../../connection/encode');
 const { ReplyError } = require('../../errors');

@@ -1,6 +1,10 @@
 'use strict';
 
-// WATCH with `sharedWatch: false`. The commands are sent as they are.
+// WATCH with `sharedWatch: false`, in place of `shared-watch/`. The commands are sent as they are, so any caller's
+// `exec()` or `unwatch()` ends all watches.
+//
+//   watch('k')                    WATCH k
+//   multi().set('k', 1).exec()    MULTI, SET k 1, EXEC
 
 const { IDEMPOTENT, KEYLESS, UNWATCH, USER_TIMEOUT, WATCH, withRetry } = require('../../commands/delivery');
 const { ReplyError } = require('../../errors');

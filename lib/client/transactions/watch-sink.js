@@ -1,5 +1,12 @@
 'use strict';
 
+// Every WATCH, UNWATCH and transaction passes through this file, from `shared-watch/` or from `plain-watch.js`. It only
+// forwards them, unless a request has failed:
+//
+//   watch('k')
+//   multi().set('k', 1).exec()    The call expires in the queue, so the server still watches `k`.
+//   multi().set('x', 1).exec()    UNWATCH is sent first, or a change of `k` would abort this unrelated transaction.
+
 const {
   IDEMPOTENT,
   INTERRUPTS_WATCH,

@@ -1,5 +1,18 @@
 'use strict';
 
+// UNWATCH names no key, so this file guesses whose watch it ends.
+//
+//   caller   call          commands on the wire
+//   A        watch('a')    WATCH a
+//   B        watch('b')    WATCH b
+//   A        unwatch()     UNWATCH, WATCH a b      The call could be B's, so neither watch ends.
+//
+// B's transaction then returns null if `a` or `b` changes after the new WATCH. An earlier change of `b` goes unnoticed,
+// because the same three calls could come from one caller that wants to forget it. Only if there is evidence of several
+// callers, such as overlapping `watch()` calls for one key, does `index.js` check for changes before the UNWATCH.
+//
+// The ambiguous calls are counted. When there are as many as callers, nobody has to wait for those callers any more.
+
 const { nextTick } = require('../../../clock');
 
 /** @typedef {import('./watched-key').WatchedKey} WatchedKey */

@@ -1,5 +1,15 @@
 'use strict';
 
+// Lets a caller wait for the other callers of its key, but not beyond its deadline or the closing of the client.
+//
+//   caller     call
+//   A, B, C    watch('k')
+//   A          multi().set('k', 1).exec()    A commits.
+//   B          multi().set('k', 2).exec()    B gets its null only when C has sent its transaction, or has timed out.
+//
+// Without that delay, B's next attempt could not be told from C's outdated one. A held WATCH (`watched-key.js`) waits
+// here too.
+
 const { clearTimeout, performance, setTimeout } = require('../../../clock');
 const { MAX_TIMER_MS } = require('../../../connection/durations');
 

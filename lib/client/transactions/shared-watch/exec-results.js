@@ -1,5 +1,12 @@
 'use strict';
 
+// Lets a transaction depend on the results of the EXEC commands since its WATCH.
+//
+//   caller   call
+//   A, B     watch('a'), watch('b')
+//   A        multi().set('a', 1).exec()    The server checks both keys, and then forgets their changes.
+//   B        multi().set('b', 1).exec()    B's commands are sent only if A's EXEC turns out to have succeeded.
+
 const { Condition } = require('../../../connection/condition');
 
 /**

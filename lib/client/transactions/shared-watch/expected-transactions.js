@@ -1,9 +1,17 @@
 'use strict';
 
-/**
- * Watches that no `WatchedKey` counts, although their callers may still send a transaction. Each aborts one
- * transaction with its key that would otherwise have no watch at all.
- */
+// Makes a transaction conflict whose caller has watched a key, although no `WatchedKey` counts that watch.
+//
+//   caller   call
+//   A, B     watch('k')
+//   C        watch('x'), multi().set('x', 1).exec()    `k` has changed, so C gets null, and `k` is invalidated.
+//   A, C     unwatch()                                 Two calls for two watches: it seems that A and B have given up.
+//   B        multi().set('k', 1).exec()                `k` is forgotten, so only this file makes B get null.
+//
+// A transaction is also expected while its WATCH is held (`watched-key.js`), and if a watch expires while its caller
+// may be delayed (`delayed-callers.js`).
+
+/** Each entry aborts one transaction with its key that would otherwise have no watch at all. */
 class ExpectedTransactions {
   /** @type {Map<string, {count: number, until: number}>} */
   #byKey = new Map();

@@ -14,6 +14,36 @@
 //            or it has failed        MULTI, EXEC             Either key may have changed, so B gets null, too.
 //
 // If both had watched `a`, then A's transaction would invalidate that key, and B would get null (`watched-key.js`).
+//
+// The promise: of the callers that watch and write the same key, only the first commits. For that, each must await
+// one `watch()` with all its keys, and call `exec()` or `unwatch()` within 0.9 of the *timeout*. The timeout is one
+// second, or ten round trips if that is longer. No watch aborts a helper's transaction.
+//
+// A call does not say who has made it, so three things are guessed:
+//
+// - A transaction comes from a caller that has watched its keys. The watches of other keys remain, but they may have
+//   been its caller's too. So a later transaction drops them once they are three timeouts old.
+// - `unwatch()` comes from the caller of the watched keys, if all were watched together. Otherwise it is ambiguous, and
+//   this file watches all keys again after the UNWATCH.
+// - A caller that sends nothing within the timeout has given up.
+//
+// A wrong guess usually costs a needless null or a delay. But an update can be lost: if a key changes just before it is
+// watched again, if it has changed before another caller's `unwatch()`, or if its caller is late, as after an outage.
+//
+// This file is the folder's only entry, and the only one that sends commands. The example needs the first four owners:
+//
+//   owner                       state
+//   index.js                    which keys are watched, and whether a WATCH protects the next transaction
+//   watched-key.js              for one key, how many callers watch it, and whether it may have changed
+//   exec-results.js             the results of earlier EXEC commands, and the transactions that wait for them
+//   watch-clock.js              the time by which watches age
+//   delayed-callers.js          the callers that wait for other callers of the same key
+//   expected-transactions.js    the transactions that may come from callers that `watched-key.js` does not count
+//   ambiguous-unwatches.js      the number of `unwatch()` calls whose caller is unknown
+//   old-key-limit.js            which keys those calls have probably left behind, so that their number is limited
+//   rejected-calls.js           the keys that were watched when the client rejected `exec()` or `unwatch()`
+//
+// The addon makes a transaction conflict if the socket of its WATCH is lost (src/dispatcher/watched_keys.rs).
 
 const { performance } = require('../../../clock');
 const {

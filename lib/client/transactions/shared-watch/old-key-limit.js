@@ -1,7 +1,12 @@
 'use strict';
 
-// If it is unknown whose watch an UNWATCH has ended, all keys stay watched. Each makes the next UNWATCH ambiguous too, so
-// without a transaction their number would grow for ever.
+// Limits the keys that ambiguous `unwatch()` calls leave watched.
+//
+//   watch('a'), watch('b'), unwatch()    Both keys stay watched (`ambiguous-unwatches.js`).
+//   watch('c'), unwatch()                They make this call ambiguous too, so `c` stays as well.
+//
+// Without a transaction, the keys would pile up for ever. So each such call marks the latest watch as probably ended.
+// When more than 16 marked keys are three timeouts old, only 16 of the old watches are kept.
 //
 // Only old keys are forgotten. A caller may still need a recent one, and invalidating it would abort a transaction that
 // has no WATCH at all.

@@ -1,5 +1,14 @@
 'use strict';
 
+// Keeps keys protected after the client has rejected `exec()` or `unwatch()`, because it is offline or its queue is full.
+//
+//   watch('k'), get('k')
+//   multi().set('k', 1).exec()    The call is rejected, but it ends the watch all the same (`../watch-sink.js`).
+//   multi().set('k', 1).exec()    The repetition has no watch, so only this file makes it return null.
+//
+// Other callers lose their watches in the same way, without seeing an error. So the next transaction with any key that
+// was watched conflicts, however long the outage has lasted.
+
 /**
  * `waiting`: a caller that has not seen the rejection may have watched the key.
  * `rejected`: only the caller of the rejected transaction has watched it.
@@ -11,11 +20,7 @@
 /** A full queue can reject new watches and their transactions without end. */
 const MAX_KEYS = 1000;
 
-/**
- * The keys that were watched when the client rejected a transaction or UNWATCH without queueing it. That call has
- * ended the watches, but its caller may repeat it, and other callers know nothing of it. So the next transaction
- * with one of these keys conflicts, however long the outage has lasted.
- */
+/** The keys that were watched when the client rejected a transaction or UNWATCH without queueing it. */
 class RejectedCalls {
   /** @type {Map<string, Kind>} */
   #keys = new Map();

@@ -1,5 +1,12 @@
 'use strict';
 
+// Keeps watches from expiring while their callers wait for the server.
+//
+//   caller   call
+//   A, B     watch('k')    The replies take five seconds. By the wall clock, both watches would have expired.
+//
+// The clock observes only WATCH and EXEC. It goes on if an outage delays nothing but a caller's reads.
+
 const { clearTimeout, performance, setTimeout } = require('../../../clock');
 
 /** A request may take this many milliseconds longer than a round trip before the clock stops. */

@@ -1,5 +1,20 @@
 'use strict';
 
+// Counts the callers that have watched a key and have not sent their transactions yet.
+//
+//   caller   call
+//   A, B     watch('k'), get('k')          The key has two watches.
+//   A        multi().set('k', 1).exec()    A commits, and the server no longer watches the key.
+//   B        multi().set('k', 2).exec()    One watch is left from before A's write, so B gets null.
+//
+// When the key may have changed, it is *invalidated*: its transactions conflict until no caller is left that may have
+// read the old value. Callers cannot be told apart, so a transaction ends the oldest watch. That never shortens the
+// time of a slow caller.
+//
+// Under steady traffic, that rule also lets each new caller take the place of an abandoned watch, which then never
+// expires. So if transactions still conflict after the timeout, new WATCH commands are *held*: their callers get no
+// reply until the earlier watches are gone.
+
 /** A caller has this fraction of the timeout to send its transaction. The rest is a margin for timers. */
 const LIFETIME_FRACTION = 0.9;
 
@@ -11,16 +26,7 @@ const LIFETIME_FRACTION = 0.9;
  * @property {() => void} onUnused the key has no watch left
  */
 
-/**
- * Counts the callers that have watched a key and have not sent their transactions yet.
- *
- * When the key may have changed, it is *invalidated*: its transactions conflict until no caller is left that may have
- * read the old value. Callers cannot be told apart, so a transaction ends the oldest watch. That never shortens the
- * time of a slow caller.
- *
- * Under steady traffic, it also lets each new caller take the place of an abandoned watch, which then never expires.
- * So if transactions still conflict after the timeout, new WATCH commands are *held* until the earlier watches are gone.
- */
+/** The watches of one key. */
 class WatchedKey {
   #owner;
   /**
