@@ -6,7 +6,7 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
-const { Cursors } = require('../../lib/client/handlers/cursors');
+const { Cursors } = require('../../lib/client/scans/cursors');
 const { seeded } = require('../../scripts/servers/seeded');
 const { withProxy } = require('../support/fixtures');
 

@@ -1,5 +1,26 @@
 'use strict';
 
+// Remembers the cursors that a client has returned. They are *stale* once the server process has changed, and
+// `cursors.js` then restarts their scans.
+//
+//   call        result
+//   scan(0)     The reply has the cursor 17, which is remembered.
+//               A failover makes 17 stale.
+//   scan(17)    SCAN 0 is sent instead. If the new server also returns 17, the next page is added to the reply, because a
+//               number must not be both stale and valid.
+//
+// The promise: a scan that reads all its pages on one client misses no element, although it may get some twice. That
+// also holds if its caller returns to an earlier page. At most 10,000 cursors are remembered.
+//
+// A cursor does not say which scan it belongs to, so three things are guessed:
+//
+// - A caller may return to any page of an unfinished scan, or of the last finished scan of a *target* (a command and its
+//   key). It does not return to older scans.
+// - When all scans of a target have ended, nobody will use those of its stale cursors that are still unused.
+// - If clients share cursors, and stale ones keep coming back, another client has got those numbers from the new server.
+//
+// This file owns all state about cursors, and sends nothing. `cursors.js` owns the identity of the server process.
+
 /** The number of remembered cursors is limited, because some scans are never finished. */
 const MAX_ENTRIES = 10_000;
 /** Only recently finished scans may repeat their last page, and each stale cursor makes `#finish` slower. */
@@ -21,10 +42,7 @@ const MAX_REPEATS = 12;
 /** @type {(target: string, cursor: string) => string} */
 const idOf = (target, cursor) => `${target} ${cursor}`;
 
-/**
- * Remembers the cursors of unfinished scans. That includes their earlier pages, to which a caller may return. The
- * cursors are *stale* once the server process has changed.
- */
+/** The cursors that the callers of one client may still use. */
 class OpenScans {
   /**
    * The next cursors of the unfinished scans.

@@ -1,5 +1,14 @@
 'use strict';
 
+// Every SCAN, HSCAN, SSCAN and ZSCAN outside a transaction passes through this file.
+//
+//   call        commands on the wire
+//   scan(0)     INFO server, SCAN 0    The first scan of a connection asks for the run ID. The reply has the cursor 17.
+//               (a failover)
+//   scan(17)    INFO server, SCAN 0    The run ID has changed, so the scan restarts.
+//
+// This file knows the server process, and sends the commands. `open-scans.js` knows which cursors are from an earlier one.
+
 const { CURSOR_AT, IDEMPOTENT, KEYLESS } = require('../../commands/delivery');
 const { snapshot } = require('../../connection/encode');
 const { OpenScans } = require('./open-scans');
