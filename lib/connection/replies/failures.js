@@ -66,10 +66,9 @@ function commandError(index, cause, command, replies) {
  * @param {string} command
  * @returns {CommandError} an error with the same cause for that command, which was not sent
  */
-function unsentError({ code, message }, command) {
-  const Type = TYPES[code] ?? CommandError;
-  const ownMessage = message.replace(/^[A-Z]+ [a-z ]+:/, `${command.toUpperCase()} was not sent:`);
-  return new Type(ownMessage, code, 'no', command);
+function unsentError(error, command) {
+  const Type = TYPES[error.code] ?? CommandError;
+  return new Type(messageWithOutcome(error, command, 'was not sent'), error.code, 'no', command);
 }
 
 /**
