@@ -46,7 +46,6 @@ class Core {
   /** @type {CommandSink} */
   #sink;
   #watches;
-  /** @type {CommandSink} */
   #watchSink = new WatchSink(this);
   #nativeCallbacks;
   /** @type {InlineTransaction | undefined} */
@@ -179,6 +178,16 @@ class Core {
     return reportedRejection(error, this.#onUnhandled);
   }
 
+  /**
+   * Records that a request of the application has failed, before its promise is rejected.
+   * @param {Error} error
+   * @param {number} commands the number of commands in the request
+   */
+  onRequestFailed(error, commands) {
+    this.metrics.failed(error, commands);
+    this.#watchSink.onRequestFailed(error);
+  }
+
   // The metrics functions of other versions of the package read the next four properties.
 
   get connection() {
@@ -249,6 +258,7 @@ class Core {
         this.#watches.isActive || this.#tracking !== undefined || !this.subscriber.isEmpty,
       onWatchesLost: () => this.#watches.lose(),
       onUnhandled: this.#onUnhandled,
+      onRequestFailed: (error, commands) => this.onRequestFailed(error, commands),
       onNativeRequest: (request, connection) => this.#nativeCallbacks.handle(request, connection),
       onNotice: (notice) => this.lifecycle.onNotice(notice),
       onPush: (frame) => {

@@ -39,6 +39,14 @@ const EMPTY_TRANSACTION_REPLIES = 2;
  * @property {number} timeout
  * @property {import('./condition').Condition} [condition] what a transaction waits for
  */
+/**
+ * What every connection needs from its client.
+ * @typedef {object} ConnectionOwner
+ * @property {import('../metrics/client-metrics').ClientMetrics} metrics
+ * @property {(error: Error, commands: number) => void} onRequestFailed is called for the application's requests
+ * @property {(error: any) => void} onUnhandled receives the errors of rejected promises that the application
+ *   does not handle
+ */
 
 /**
  * Wraps one client of the addon, and settles the promises of its requests. The addon replaces the socket when
@@ -52,16 +60,15 @@ class Connection {
   /**
    * @param {import('../types').Options} options
    * @param {(notice: import('../types').Notice) => void} onNotice
-   * @param {(error: any) => void} onUnhandled receives the errors of rejected promises that the application
-   *   does not handle
-   * @param {import('../metrics/client-metrics').ClientMetrics} metrics
+   * @param {ConnectionOwner} owner
    * @param {import('../types').Native} [main] for an auxiliary connection, the addon's client of the main one
    */
-  constructor(options, onNotice, onUnhandled, metrics, main) {
+  constructor(options, onNotice, { metrics, onRequestFailed, onUnhandled }, main) {
     this.batch = new Batch((error) => this.abort(error));
     /** With `waitReplicas`, the second half of a batch would wait for the WAIT of the first. */
     this.splitsBatches = !options.waitReplicas;
     this.onNotice = onNotice;
+    this.onRequestFailed = onRequestFailed;
     this.onUnhandled = onUnhandled;
     /** The connection closes when all pending requests have their replies. */
     this.isFinishing = false;
@@ -486,7 +493,7 @@ class Connection {
    * @param {Promise<void>} [ended] resolves when the client has ended
    */
   fail(pending, error, ended = this.ended) {
-    if (!pending.isInternal) this.metrics.failed(error, pending.replies);
+    if (!pending.isInternal) this.onRequestFailed(error, pending.replies);
     applyCallerStack(pending, error);
     // A caller may call `connect()` in its error handler. So the promise is rejected only after the `end`
     // event, as in ioredis. A renewal of the login also has this code if only its socket was replaced.

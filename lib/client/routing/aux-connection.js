@@ -47,6 +47,7 @@ const { deadlinesOf } = require('../../options/deadlines');
  * @property {(code: import('../../..').WarningCode, message: string) => void} warn
  * @property {(notice: import('../../types').Notice, from: Connection) => void} onAuxNotice
  * @property {(error: any) => void} onUnhandled
+ * @property {(error: Error, commands: number) => void} onRequestFailed
  * @property {() => void} onWatchesLost
  * @property {(request: import('../../types').NoticeOf<'login' | 'translate'>, from: Connection) => void} onNativeRequest
  */
@@ -123,13 +124,7 @@ class AuxConnection extends Connection {
     // configured name.
     if (options.connectionName) options.connectionName = `lane:${options.connectionName}`;
 
-    super(
-      options,
-      (notice) => this.#onAuxNotice(notice),
-      owner.onUnhandled,
-      owner.metrics,
-      owner.main().native
-    );
+    super(options, (notice) => this.#onAuxNotice(notice), owner, owner.main().native);
 
     this.#owner = owner;
     this.#listener = listener;

@@ -367,7 +367,7 @@ class Router {
 
   /** @returns {Connection} */
   #createMain() {
-    const { metrics, onPush, onUnhandled, options } = this.#owner;
+    const { onPush, options } = this.#owner;
     const onNotice = (/** @type {Notice} */ notice) => {
       if (notice.kind === 'ended') forgetAtExit(connection);
       // `connect()` may have replaced the connection while it was closing.
@@ -378,7 +378,7 @@ class Router {
     // The application may assign options later, so they are inherited instead of copied.
     const db = this.#database;
     const withDatabase = db === options.db ? options : Object.assign(Object.create(options), { db });
-    const connection = new Connection(withDatabase, onNotice, onUnhandled, metrics);
+    const connection = new Connection(withDatabase, onNotice, this.#owner);
     connection.setReferenced(this.#isReferenced);
     connection.setPushListener(onPush);
     return connection;

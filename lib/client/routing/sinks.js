@@ -8,7 +8,7 @@ const { FAILURES } = require('../../connection/native/shared');
 const { commandError } = require('../../connection/replies/failures');
 const { RedisError, closedError } = require('../../errors');
 
-/** @typedef {Pick<import('../core').Core, 'lifecycle' | 'metrics' | 'reportUnhandled' | 'router' | 'sink' | 'transaction'>} CoreParts */
+/** @typedef {Pick<import('../core').Core, 'lifecycle' | 'metrics' | 'onRequestFailed' | 'reportUnhandled' | 'router' | 'sink' | 'transaction'>} CoreParts */
 /**
  * @typedef {object} CommandSink
  * @property {(name: string, args: Argument[], flags: number, timeout: number) => Promise<any>} request
@@ -50,7 +50,7 @@ function rejectingSink(core, reason, when = Promise.resolve()) {
   const reject = (/** @type {string} */ name, /** @type {number} */ commands) => {
     const error = REJECTIONS[reason](name);
     core.metrics.submitted += commands;
-    core.metrics.failed(error, commands);
+    core.onRequestFailed(error, commands);
     return core.reportUnhandled(when.then(() => Promise.reject(error)));
   };
   return {

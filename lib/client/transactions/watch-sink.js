@@ -15,6 +15,7 @@ const {
   USER_TIMEOUT,
   WATCH
 } = require('../../commands/delivery');
+const { CommandError } = require('../../errors');
 
 /** @import { Core } from '../core' */
 /** @import { CommandSink } from '../routing/sinks' */
@@ -33,6 +34,8 @@ const MAY_LEAVE_WATCH = [...NOT_QUEUED, 'ERR_REDIS_DEADLINE'];
  */
 class WatchSink {
   #core;
+  /** The number of requests that have failed in a way that may leave a watch. */
+  #failures = 0;
   /**
    * The number of failures before the last transaction or UNWATCH, and the number of WATCH commands after it. It is
    * undefined until the first WATCH.
@@ -47,6 +50,11 @@ class WatchSink {
 
   get rejection() {
     return this.#core.sink.rejection;
+  }
+
+  /** @param {Error} error of any request of the application */
+  onRequestFailed(error) {
+    if (error instanceof CommandError && MAY_LEAVE_WATCH.includes(String(error.code))) this.#failures++;
   }
 
   /** @type {CommandSink['request']} */
@@ -69,7 +77,7 @@ class WatchSink {
     const { sink } = this.#core;
     if (sink.rejection === 'subscriber' || (sink.rejection && flags & WATCH)) return send(sink);
 
-    const failures = this.#countFailures();
+    const failures = this.#failures;
     const mayRemain = this.#lastEnd?.watches === 0 && this.#lastEnd.failures !== failures;
     if (mayRemain && !sink.rejection && !(flags & INTERRUPTS_WATCH)) this.#unwatch(flags, timeout);
 
@@ -100,11 +108,6 @@ class WatchSink {
     metrics
       .sendInternal(() => router.changeState('unwatch', ['unwatch'], ownFlags, timeout))
       .catch(() => undefined);
-  }
-
-  #countFailures() {
-    const { errors } = this.#core.metrics;
-    return MAY_LEAVE_WATCH.reduce((sum, code) => sum + (errors.get(code) ?? 0), 0);
   }
 }
 
