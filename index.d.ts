@@ -405,8 +405,8 @@ declare namespace createHelpers {
     waitTimeout?: number | undefined;
     /**
      * By default, several callers can use `WATCH` on one client, which tries to keep their watched keys
-     * apart. If this option is false, `WATCH` belongs to the connection, as in ioredis
-     * (docs/compatibility.md). Default: `true`.
+     * apart. That can still lose an update, so a client for each caller is safer. If this option is false,
+     * `WATCH` belongs to the connection, as in ioredis (docs/compatibility.md). Default: `true`.
      */
     sharedWatch?: boolean | undefined;
     /**
@@ -1279,8 +1279,8 @@ declare namespace createHelpers {
      */
     duplicate(overrides?: ClientOptions): Redis;
     /**
-     * Creates another client that reads from a replica, whose data may be stale. If no replica is healthy,
-     * the new client uses the master. Without Sentinels, it connects to the same server as this client.
+     * Creates another client that reads from a replica, whose data may be stale. If no replica is healthy
+     * when the new client connects, it uses the master. Without Sentinels, it connects to the same server as this client.
      */
     replica(overrides?: ClientOptions): Redis;
     /**

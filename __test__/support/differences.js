@@ -49,7 +49,7 @@ const DIFFERENCES = [
     id: 'retrieveFromSortedSet-atomic',
     theirs: '`retrieveFromSortedSet` sends `ZRANGE`, then `ZREM`',
     ours: 'sends a script with one `ZPOPMIN`',
-    why: 'two processes that dequeued at the same time got the same caller'
+    why: 'two processes that dequeued at the same time got the same person'
   },
   {
     id: 'retrieveByPatternSortedSet-own',
@@ -60,9 +60,9 @@ const DIFFERENCES = [
   },
   {
     id: 'queues-newest-call',
-    theirs: 'after an outage, all pending calls for a queue get the same caller',
-    ours: '[only the newest call](helpers.md#queues) gets that caller',
-    why: 'two agents could be connected to one caller',
+    theirs: 'after an outage, all pending calls for a queue get the same person',
+    ours: '[only the newest call](helpers.md#queues) gets that person',
+    why: 'two agents could be connected to one person',
     test: 'helpers/pending-pops.test.js'
   },
   {

@@ -44,6 +44,7 @@ const STORE_RECORD = `
   -- A new slot renews the expiry. The second element of the reply is an error if the record was not stored.
   return {result, stored == 1 and redis.pcall('EXPIRE', KEYS[2], ${RECORDS_TTL_SECONDS}) or stored}`;
 
+/** If another app brings the counter back to its earlier value, the script takes the count for erased, and repeats it. */
 const IF_FIRST_ATTEMPT_OR_ERASED = `
   -- The count was erased if the counter is back at its value from before the first attempt.
   local before = redis.pcall('GET', KEYS[1])
