@@ -332,6 +332,18 @@ describe('the worker of a consumer group', { concurrency: 2 }, () => {
     assert.ok(failures.length < 200, `${failures.length} failed attempts have delayed the valid entries`);
   });
 
+  it('handles all its pending entries before new ones, if none fails', async (t) => {
+    const { redis } = await standalone(t);
+    await addTasks(redis, 'pending', 35);
+    await redis.xgroup('CREATE', 'tasks', 'workers', 0);
+    await redis.xreadgroup('GROUP', 'workers', 'first', 'STREAMS', 'tasks', '>');
+    await addTasks(redis, 'new', 1);
+
+    const handled = await startWorker(t, redis);
+    await pollUntil(() => handled.includes('new'));
+    assert.equal(handled.indexOf('new'), 35);
+  });
+
   it('leaves the backlog to other workers while its handler fails, and then catches up', async (t) => {
     const { redis } = await standalone(t);
     await addTasks(redis, 'valid', 200);
