@@ -59,6 +59,18 @@ describe('the commands that reconnectOnError resends', () => {
     assert.ok(proxy.accepted <= 20, `${proxy.accepted} connections`);
   });
 
+  it('do not follow a pending subscription', async (t) => {
+    const { client } = await fullServer(t);
+    client.options.reconnectOnError = ({ code }) => {
+      if (code !== 'OOM') return false;
+      // The subscription waits for the new socket, ahead of the resent command.
+      client.disconnect(true);
+      client.subscribe('news');
+      return 2;
+    };
+    assert.equal(await client.incr('n'), 1);
+  });
+
   it('use the database of their call', async (t) => {
     const { next, client } = await fullServer(t);
     await Promise.all([client.incr('n'), client.select(1)]);

@@ -8,7 +8,7 @@ const { snapshot } = require('../../connection/encode');
 const { ReplyError } = require('../../errors');
 const { NO_DEADLINE_MS, deadlinesOf } = require('../../options/deadlines');
 
-/** @typedef {Pick<import('../core').Core, 'lifecycle' | 'options' | 'reportUnhandled' | 'router' | 'sink'>} CoreParts */
+/** @typedef {Pick<import('../core').Core, 'lifecycle' | 'options' | 'reportUnhandled' | 'router' | 'sink' | 'subscriber'>} CoreParts */
 /** @typedef {import('./sinks').CommandSink} CommandSink */
 
 /** `reconnectOnError` returns this to reconnect and send the command again. */
@@ -71,8 +71,9 @@ function applyReconnectOnError(core, error) {
  * @param {number} limit the milliseconds until the command's deadline
  * @param {(sink: CommandSink) => Promise<any>} send
  */
-function resend({ router, sink }, { database, main }, limit, send) {
-  const canShare = router.database === database && router.main === main && !sink.allowedCommands;
+function resend({ router, sink, subscriber }, { database, main }, limit, send) {
+  const takesCommands = !sink.allowedCommands && (subscriber.isEmpty || !router.usesResp2);
+  const canShare = router.database === database && router.main === main && takesCommands;
   return canShare ? send(router.sink) : router.runAlone(send, { limit, database, main });
 }
 
