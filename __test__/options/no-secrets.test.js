@@ -157,6 +157,8 @@ it('a password among the Sentinels is ignored with a warning that does not show 
     `a.test,b.test,password=${PASSWORD}`,
     `a.test:26379,b.test:26379,ssl=False,Password=${PASSWORD}=,abortConnect=False`,
     `a.test,b.test,sentinelPassword=${PASSWORD}`,
+    `sentinelPassword=${PASSWORD},a.test,b.test`,
+    `a.test:26379,sentinelPassword=a,${PASSWORD},b.test:26379`,
     `a.test,SENTINEL_PASSWORD=${PASSWORD},b.test:26379`,
     `a.test,password=a,${PASSWORD},b.test:26379`,
     `password=${PASSWORD}:1,a.test:26379,b.test:26379`
@@ -177,6 +179,6 @@ it('a password among the Sentinels is ignored with a warning that does not show 
     assert.deepEqual(sentinelsOf({ sentinels: [entry, ...expected], name: 'mymaster' }), expected);
 
   const warnings = warn.mock.calls.map((call) => call.arguments[0]).join('\n');
-  assert.match(warnings, /^JAMBONES_REDIS_SENTINELS .*password.*\noption sentinels .*password.*$/);
+  assert.match(warnings, /^(JAMBONES_REDIS_SENTINELS .*password.*\n){2}option sentinels .*password.*$/);
   isClean(warnings, PASSWORD, 'the warnings');
 });

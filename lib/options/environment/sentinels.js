@@ -72,14 +72,18 @@ function entriesOf(list) {
 function entriesBesidePassword(list) {
   const entries = entriesOf(list.replace(/\s*=/g, '='));
   const passwordAt = entries.findIndex(hasPasswordSetting);
-  // A later entry without a port may be a part of the password.
+  const hasPort = (/** @type {string} */ entry) => /:\d+$/.test(entry);
+
+  // A later entry without a port may be a part of the password. But a name such as `sentinelPassword` is not from a
+  // connection string, so in a list without any port, such entries are taken for the Sentinels.
+  const isListOfHosts = !entries.some((entry) => hasPort(entry) || /\bpassword=/i.test(entry));
   const addresses = entries.filter(
-    (entry, i) => !entry.includes('=') && (i < passwordAt || /:\d+$/.test(entry))
+    (entry, i) => !entry.includes('=') && (i < passwordAt || hasPort(entry) || isListOfHosts)
   );
   if (addresses.length === 0) throwInvalidEntry(list, LIST_FORMAT_ADVICE);
 
   warnOnce(
-    `${SENTINELS} contains a password, which is ignored, as are later entries without a port`,
+    `${SENTINELS} contains a password, which is ignored${isListOfHosts ? '' : ', as are later entries without a port'}`,
     'REDIS_OPTION_IGNORED'
   );
   return addresses;
