@@ -38,7 +38,7 @@ describe('a client that reads from replicas', { concurrency: true }, () => {
 
     const downCount = async () =>
       String(await sentinel.cli('SENTINEL', 'REPLICAS', deployment.name)).split('s_down').length - 1;
-    return { client, nodes, downCount };
+    return { client, nodes, downCount, master: deployment.master };
   }
 
   it('waits for its only replica, instead of sending the read to the master', async (t) => {
@@ -61,6 +61,18 @@ describe('a client that reads from replicas', { concurrency: true }, () => {
 
     nodes[1].resume();
     assert.equal(await reply, null);
+  });
+
+  it('takes a blocking read away from a second hung replica', async (t) => {
+    const { client, nodes, master } = await reader(t, 2);
+    const entries = client.xread('BLOCK', 0, 'STREAMS', 'stream', 0);
+    await Promise.all([nextEvent(client, 'node'), nodes[0].pause()]);
+    nodes[0].resume();
+
+    nodes[1].pause();
+    await pollUntil(() => nodes.length > 2, { timeout: 30_000 });
+    await master.cli('XADD', 'stream', '1-1', 'field', 'value');
+    assert.deepEqual(await entries, [['stream', [['1-1', ['field', 'value']]]]]);
   });
 
   for (const [state, between] of Object.entries({

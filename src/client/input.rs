@@ -41,7 +41,7 @@ pub enum Input {
     DialFailed(Generation, Error),
     /// The connection that is ending has replied to commands.
     ConnectionUsed(Generation),
-    /// No read from the previous node stalls this connection: it has replied to a command, or none is pending.
+    /// No read from the previous node stalls this connection: it has replied to a command, is idle, or is blocked.
     ConnectionCaughtUp(Generation),
     /// The server is busy with a command of the current, silent connection.
     ConnectionBusy(Generation),

@@ -10,7 +10,7 @@ use super::machine::{Health, Machine, Policy};
 use super::reports::Reports;
 use crate::client::{Client, Generation, Input};
 use crate::config::Config;
-use crate::dispatcher::{Directive, Gate, Idle, Refusal};
+use crate::dispatcher::{Directive, Flags, Gate, Idle, Refusal};
 use crate::outbox::Notice;
 use crate::sentinel::{PeerReport, SentinelUpdate, Subscription};
 use crate::sync::Lock;
@@ -131,7 +131,9 @@ impl Driver {
     fn check_caught_up(&mut self) {
         let caught_up = {
             let dispatcher = self.client.dispatcher();
-            let is_idle = dispatcher.queue().is_empty();
+            let oldest = dispatcher.queue().iter().find(|it| !it.flags.contains(Flags::INTERNAL));
+            // A blocking command may get no reply for days, without keeping the server busy.
+            let is_idle = oldest.is_none_or(|it| it.flags.contains(Flags::BLOCKING));
             dispatcher.connection().filter(|it| is_idle || it.was_used()).map(|it| it.generation)
         };
         if let Some(generation) = caught_up {
