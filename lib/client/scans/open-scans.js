@@ -15,7 +15,7 @@
 // A cursor does not say which scan it belongs to, so three things are guessed:
 //
 // - A caller may return to any page of an unfinished scan, or of the last finished scan of a *target* (a command and its
-//   key). It does not return to older scans.
+//   key). It does not return to older scans. Finished scans are remembered for the latest 100 targets.
 // - When all scans of a target have ended, nobody will use those of its stale cursors that are still unused.
 // - If clients share cursors, and stale ones keep coming back, another client has got those numbers from the new server.
 //

@@ -1,5 +1,7 @@
 'use strict';
 
+// If the client finds a conflict itself, it does not send the transaction's commands. The caller still needs their replies.
+
 const { BYTES } = require('../../commands/delivery');
 
 /**

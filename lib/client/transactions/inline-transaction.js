@@ -2,7 +2,7 @@
 
 // Collects the commands after `multi({ pipeline: false })`, so that the transaction is sent as one request.
 //
-//   multi({ pipeline: false })    (nothing yet)
+//   multi({ pipeline: false })    PING
 //   set('k', 1)                   (nothing yet; the client itself replies QUEUED)
 //   exec()                        MULTI, SET k 1, EXEC
 

@@ -4,7 +4,7 @@
 // forwards them, unless a request has failed:
 //
 //   watch('k')
-//   multi().set('k', 1).exec()    The call expires in the queue, so the server still watches `k`.
+//   multi().set('k', 1).exec()    The call expires unsent. The socket stays open, so the server still watches `k`.
 //   multi().set('x', 1).exec()    UNWATCH is sent first, or a change of `k` would abort this unrelated transaction.
 
 const {

@@ -17,7 +17,8 @@
 //
 // The promise: of the callers that watch and write the same key, only the first commits. For that, each must await
 // one `watch()` with all its keys, and call `exec()` or `unwatch()` within 0.9 of the *timeout*. The timeout is one
-// second, or ten round trips if that is longer. No watch aborts a helper's transaction.
+// second, or ten round trips if that is longer, up to ten seconds. No watch aborts the transactions of jambonz's helper
+// functions (`lib/helpers/`), which use the same client.
 //
 // A call does not say who has made it, so three things are guessed:
 //
@@ -25,7 +26,7 @@
 //   been its caller's too. So a later transaction drops them once they are three timeouts old.
 // - `unwatch()` comes from the caller of the watched keys, if all were watched together. Otherwise it is ambiguous, and
 //   this file watches all keys again after the UNWATCH.
-// - A caller that sends nothing within the timeout has given up.
+// - Once its key may have changed, a caller that sends nothing within the timeout has given up.
 //
 // A wrong guess usually costs a needless null or a delay. But an update can be lost: if a key changes just before it is
 // watched again, if it has changed before another caller's `unwatch()`, or if its caller is late, as after an outage.
