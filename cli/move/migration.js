@@ -20,6 +20,7 @@ const { oldRedisAdvice } = require('../checks/missing-master');
 const { SWAP_FIRST } = require('../checks/swap-first');
 const { until } = require('../shared/until');
 const { say } = require('../terminal/say');
+const { afterServerChange } = require('./partly-applied');
 const {
   checkNoFailover,
   configure,
@@ -49,7 +50,7 @@ function oldRedisOf({ folder }) {
 
 /** @param {Deployment} deployment */
 async function recordState(deployment) {
-  const problem = await deployment.updateFolder();
+  const problem = await afterServerChange(() => deployment.updateFolder());
   if (problem) throw new Error(`this folder was not updated: ${problem}`);
 }
 
@@ -198,7 +199,8 @@ async function lock(deployment) {
   await saveOld(old);
 
   // Enable failovers. Until now, the priority 0 has kept the Sentinels from promoting a new server.
-  if (isFirstRun || folder.priorities().every((priority) => priority === 0)) folder.enableFailovers();
+  if (isFirstRun || folder.priorities().every((priority) => priority === 0))
+    await afterServerChange(() => folder.enableFailovers());
   const neverPromoted = await raisePriorities(nodes, folder.priorities());
   await recordState(deployment);
   for (const sentinel of sentinels) await waitForDiscovery(sentinel, folder, neverPromoted);

@@ -12,6 +12,7 @@ const { hashRuleOf } = require('../deployment/redis-conf');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { say } = require('../terminal/say');
 const { appUsersIn, refuseOldLogins } = require('./old-logins');
+const { afterServerChange } = require('./partly-applied');
 const { configure, masterOf, passwordHashesOf, refuseIf } = require('./servers');
 
 /** @typedef {import('../deployment/servers').Deployment} Deployment */
@@ -156,7 +157,7 @@ async function applyNewPasswords(folder, { nodes, sentinels }, rotation) {
   }
   await saveConfiguration(nodes, sentinels);
 
-  replaceInFolder(folder, rotation);
+  await afterServerChange(() => replaceInFolder(folder, rotation));
 }
 
 /**

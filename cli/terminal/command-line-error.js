@@ -14,6 +14,8 @@ class CommandLineError extends Error {
       .map((line, i) => paragraph(line, i > 0 ? '  - ' : ''))
       .join('\n');
     super(usage === undefined ? text : `${text}\n\n${usage}`);
+    /** The lines of the reason before wrapping, for a caller that puts them into another message. */
+    this.explanation = [reason].flat();
   }
 }
 
