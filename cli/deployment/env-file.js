@@ -6,6 +6,9 @@ const SHELL_PART = /'[^'\n]*'|"(?:\\.|[^"\\\n])*"|\\.|[^ \t-\r'"\\;]/g;
 /** HAProxy has the same quotes. */
 const SHELL_WORD = new RegExp(`^(?:${SHELL_PART.source})+(?![^ \\t;])`);
 
+/** What the client accepts between two Sentinels of a list. */
+const LIST_SEPARATOR = /\\[nrt]|[\s,;|，；、\\]/;
+
 /** Limits the work for variables that refer to each other. */
 const MAX_REFERENCES = 20;
 
@@ -80,7 +83,7 @@ const valuesOf = (text, name) =>
  */
 function sentinelsIn(text) {
   const list = expanded(lastAssignment(text, 'JAMBONES_REDIS_SENTINELS'), text);
-  return list.split('#')[0].match(/[^\s,"'`]+/g) ?? [];
+  return list.split('#')[0].replace(/["'`]/g, ' ').split(LIST_SEPARATOR).filter(Boolean);
 }
 
-module.exports = { assignmentsIn, readingsOf, sentinelsIn, valuesOf };
+module.exports = { LIST_SEPARATOR, assignmentsIn, readingsOf, sentinelsIn, valuesOf };

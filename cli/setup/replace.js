@@ -6,7 +6,7 @@ const fs = require('node:fs');
 const { isIP } = require('node:net');
 const { toText } = require('../shared/address');
 const { Refusal } = require('../deployment/servers');
-const { sentinelsIn } = require('../deployment/env-file');
+const { LIST_SEPARATOR, sentinelsIn } = require('../deployment/env-file');
 const { readFile, writeFiles } = require('../deployment/file-access');
 const { DeploymentFolder, confPath } = require('../deployment/folder');
 const { setLines } = require('../deployment/lines');
@@ -34,14 +34,18 @@ const prefixOf = (host) => toText({ host, port: '' }).toLowerCase();
  */
 function envFilesWith(oldHost, newHost) {
   const prefix = prefixOf(oldHost).replace(/\W/g, '\\$&');
-  const address = new RegExp(`([=,][ \\t"'\`]*)${prefix}`, 'gi');
+  const afterCommaOrEquals = '[=,][ \\t"\'`]*';
+  // In a comment, an address after a space is part of a sentence, and stays.
+  const afterOtherSeparator = `^[^#\\n]*(?:${LIST_SEPARATOR.source})["'\`]*`;
+  const address = new RegExp(
+    `(?=${prefix})(?<=${afterCommaOrEquals}|${afterOtherSeparator})${prefix}`,
+    'gim'
+  );
+
   return Object.fromEntries(
     ['app.env', 'tls.env', 'plain.env']
       .filter((name) => fs.existsSync(name))
-      .map((name) => [
-        name,
-        readFile(name).replace(address, (_, start) => start + toText({ host: newHost, port: '' }))
-      ])
+      .map((name) => [name, readFile(name).replace(address, () => toText({ host: newHost, port: '' }))])
   );
 }
 
