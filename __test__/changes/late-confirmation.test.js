@@ -16,7 +16,7 @@ const { REQUEST, startBehindProxies, startWriter } = require('./failover-round')
 const FAILOVER = ['failover', '--yes'];
 const OPTIONS = { ...SOON, failoverTimeout: 20_000, priorities: [10, 100] };
 /** Longer than the command waits for a promotion and then for two replies. */
-const UNREACHABLE_MS = 5000;
+const UNREACHABLE_MS = 9500;
 
 describe('an announced master that confirms its role late', { concurrency: 2 }, () => {
   it('gets all writes, and the PINGs of the old master count as no loss', async (t) => {

@@ -9,6 +9,8 @@ const { until } = require('../shared/until');
 /** @import { Topology } from './topology' */
 
 const PROMOTION_TIMEOUT_MS = 1500;
+/** A server that only stalls completes the promotion later. Writes that were resumed meanwhile would be lost. */
+const STALL_TIMEOUT_MS = 6000;
 const POSITION_TIMEOUT_MS = 1000;
 /** A paused master still sends PING to its replicas, at most once a second. Each one adds this much to its offset. */
 const PING_BYTES = 14;
@@ -58,24 +60,54 @@ async function positionOf(master) {
 }
 
 /**
+ * Waits for a step of the promotion. It waits for longer unless a server refuses connections, and so has died.
+ * @template T
+ * @param {() => Promise<T>} check
+ * @param {Instance[]} servers those that the step needs
+ * @param {number} extraMs
+ * @returns {Promise<T | undefined>} the first truthy result
+ */
+async function waitForStep(check, servers, extraMs) {
+  let hasDied = false;
+  const onError = (/** @type {NodeJS.ErrnoException} */ { code }) => {
+    hasDied ||= code === 'ECONNREFUSED';
+  };
+  for (const { client } of servers) client.on('error', onError);
+
+  const usualDeadline = performance.now() + PROMOTION_TIMEOUT_MS + extraMs;
+  /** @type {T | undefined} */
+  let result;
+  await until(async () => {
+    result = await check();
+    return result || (hasDied && performance.now() > usualDeadline);
+  }, STALL_TIMEOUT_MS + extraMs);
+
+  for (const { client } of servers) client.off('error', onError);
+  return result;
+}
+
+/**
  * @param {Instance} selected
  * @param {Position} paused of the old master when its writes were paused
  * @param {number} extraMs
+ * @param {Instance} [leader] the Sentinel that has yet to promote the replica
  * @returns {Promise<string | undefined>} which writes are lost, if the pause came too late. Rejects if the failover
  *   should be rolled back
  */
-async function waitForPromotion(selected, paused, extraMs) {
+async function waitForPromotion(selected, paused, extraMs, leader) {
   const { address } = selected;
-  const promoted = await until(async () => {
+  const masterRole = async () => {
     const state = await roleOf(selected);
     return state.role === 'master' ? state : undefined;
-  }, PROMOTION_TIMEOUT_MS + extraMs);
+  };
+  const promoted = await waitForStep(masterRole, leader ? [selected, leader] : [selected], extraMs);
   if (!promoted) throw new Error(`${address} was selected, but has not become the master`);
 
-  const history = await until(async () => {
+  const readHistory = async () => {
     const replication = await replicationOf(selected);
     return replication.second_repl_offset ? replication : undefined;
-  }, PROMOTION_TIMEOUT_MS);
+  };
+  const history = await waitForStep(readHistory, [selected], 0);
   if (history && paused.id && history.master_replid2 !== paused.id)
     throw new Error(`${address} was promoted with the data of another master`);
 

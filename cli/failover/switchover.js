@@ -173,7 +173,7 @@ async function promote(topology, plan, pause, context) {
   let selected;
   try {
     selected = await waitForSelection(topology, leader, refusal, distantRttMs);
-    const loss = (await waitForPromotion(selected, paused, extraMs)) ?? pause.failure;
+    const loss = (await waitForPromotion(selected, paused, extraMs, leader)) ?? pause.failure;
     log(loss ?? `${selected.address} is master, and has all writes`);
     log(describeAgreement(await waitForAgreement(topology, selected, minReplicas, extraMs), topology));
     return { promoted: selected, loss, offset: paused.offset };
