@@ -33,6 +33,7 @@ NOT_JOINED=5
 UNCONFIRMED=6
 MISCONFIGURED=7
 action=${1:-}
+is_node_container_new=false
 if [ "${2:-}" = --checked-later ]; then ask_sentinels=false; else ask_sentinels=true; fi
 
 fail() { # MESSAGE [EXIT_CODE]
@@ -50,15 +51,27 @@ setting() { sed -n "s/^$2 //p" "$1" | tr -d '"' | tail -n 1; } # FILE NAME
 
 unit_of() { if [ "$1" = redis ]; then echo redis-node; else echo redis-watch; fi; }
 
+# systemd and Docker repeat a failed start, so they would start an empty node as soon as a damaged file is removed. A
+# master must not start at boot either, because its replicas would copy it.
+cancel_start() { if starts_as_master; then control disable redis; else control stop redis; fi; }
+
 # The node's unit has no time limit for its start, so this waits for longer only while the node loads its data.
 start_unit() { # redis|sentinel
   [ "$1" = redis ] || { systemctl enable --quiet --now redis-watch; return; }
   until timeout --foreground $NODE_START_SECONDS systemctl enable --quiet --now redis-node; do
-    [ $? = 124 ] || return 1
+    if [ $? != 124 ]; then
+      control is-running redis || cancel_start
+      return 1
+    fi
     if query_node PING | grep -q ^LOADING || control is-running redis; then continue; fi
     echo "The data node has not told systemd that it is ready. See journalctl -u redis-node." >&2
     return 1
   done
+}
+
+start_container() { # redis|sentinel [OPTION]
+  [ "$1" != redis ] || is_node_container_new=true
+  docker compose up --detach ${2:+"$2"} "$1"
 }
 
 control() { # start|stop|restart|disable|is-running redis|sentinel
@@ -66,9 +79,9 @@ control() { # start|stop|restart|disable|is-running redis|sentinel
   if uses_compose; then
     case $1 in
     # After a change of compose.yaml, `up` would restart a running master without a hand-over.
-    start) control is-running "$2" || docker compose up --detach "$2" ;;
+    start) control is-running "$2" || start_container "$2" ;;
     stop | disable) docker compose stop "$2" ;;
-    restart) docker compose up --detach --force-recreate "$2" ;;
+    restart) start_container "$2" --force-recreate ;;
     is-running) [ -n "$(docker compose ps --quiet --status running "$2")" ] ;;
     esac
   else
@@ -84,9 +97,13 @@ control() { # start|stop|restart|disable|is-running redis|sentinel
 
 state_of() { if control is-running "$1"; then echo running; else echo stopped; fi; }
 
+# Docker Compose reports no failed start, and a container counts as running during its restart delay.
+has_container_failed() { $is_node_container_new && sockets=$(ss -Hltn "sport = :$TLS_PORT") && [ -z "$sockets" ]; }
+
 report_failure() {
   [ "$1" != 0 ] && [ "$1" != $OUTDATED ] && [ "$1" != $UNCONFIRMED ] || return 0
   if is_installed && cd $FOLDER; then
+    if has_container_failed && starts_as_master; then cancel_start || true; fi
     echo "The data node is $(state_of redis), and the Sentinel is $(state_of sentinel)." >&2
   else
     echo "This server is not installed, and nothing was started." >&2
@@ -600,7 +617,7 @@ print_status() {
   if ! control is-running redis; then
     locate_snapshot configured
     echo "node-stopped $(describe_snapshot)"
-    if [ -n "$(configured save)" ] && in_data "[ ! -s \"\$1\" ]" </dev/null 2>/dev/null; then echo no-snapshot; fi
+    if [ -n "$(configured save)" ] && ! in_data "[ -s \"\$1\" ]" </dev/null 2>/dev/null; then echo no-snapshot; fi
     if [ -s saved-at-stop ] && [ "$(cat saved-at-stop)" = "$(snapshot_version)" ]; then echo saved-at-stop; fi
     if grep -q '^save ' redis/redis.conf && [ -z "$(configured save)" ]; then echo never-saves; fi
     if starts_as_master; then echo stopped-as-master; fi

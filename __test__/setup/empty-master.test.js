@@ -1,0 +1,67 @@
+// test: download:servers
+'use strict';
+
+// servers.sh starts no master that has lost its data, because the replicas would copy it. An installation is slow, so
+// the faults share one, and each is undone before the next.
+
+const assert = require('node:assert/strict');
+const { it } = require('node:test');
+const { SERVERS, SUPERVISORS, Site, noSite } = require('./site');
+
+const [MASTER] = SERVERS;
+const [SYSTEMD, COMPOSE] = SUPERVISORS;
+const INSTALLED = '/etc/jambonz-redis';
+const NEWER_DATA = /10\.0\.0\.11 was not started, because the replica on 10\.0\.0\.12 has newer data/;
+
+/** All three snapshots have the key `last`. The master also has older.rdb, which lacks it. */
+async function stoppedSite(t, { option, data }) {
+  const site = await Site.installed(t, option);
+  await site.sh(`mkdir $SITE/wrappers
+    for name in systemctl docker; do ln -s ${__dirname}/automatic-starts.sh $SITE/wrappers/$name; done
+    echo PATH=$SITE/wrappers:$PATH | tee -a */server.env
+    cli -h ${MASTER} save; ssh ${MASTER} cp -p ${data}/dump.rdb ${data}/older.rdb
+    printf 'set last write\\nwait 2 0\\n' | cli -h ${MASTER}
+    ./servers.sh stop
+    for host in ${SERVERS.join(' ')}; do ssh $host tar -cf /run/stopped.tar ${data} ${INSTALLED}; done`);
+
+  const undo = `./servers.sh stop || true
+    for host in ${SERVERS.join(' ')}; do ssh $host 'rm -rf ${data} ${INSTALLED}; tar -C / -xf /run/stopped.tar'; done`;
+  const check = (name, test) => t.test(name, () => test().finally(() => site.sh(undo)));
+  return { site, check };
+}
+
+async function assertRefused(site, reason, command = './servers.sh install') {
+  assert.match(await site.sh(command, 1), reason);
+  assert.equal(await site.sh(`ssh ${MASTER} ss -Hltn sport = :6379`), '');
+}
+
+async function assertNotRetried(site, { data }) {
+  await site.sh(`ssh ${MASTER} truncate -s -15 ${data}/dump.rdb`);
+  await assertRefused(site, /install failed on 10\.0\.0\.11/);
+  assert.equal(
+    await site.sh(`ssh ${MASTER} find /run/retried /run/at-boot -name redis -o -name redis-node`),
+    ''
+  );
+
+  await site.sh(`ssh ${MASTER} rm ${data}/dump.rdb`);
+  await assertRefused(site, NEWER_DATA);
+}
+
+it('servers.sh install with systemd', { skip: noSite }, async (t) => {
+  const { data } = SYSTEMD;
+  const { site, check } = await stoppedSite(t, SYSTEMD);
+  const loseData = `ssh ${MASTER} rm -r ${data}`;
+
+  await check('refuses a master without its data folder', async () => {
+    await site.sh(loseData);
+    await assertRefused(site, NEWER_DATA);
+  });
+
+  await check('keeps a master stopped that has failed to start', () => assertNotRetried(site, SYSTEMD));
+});
+
+it('Docker does not restart a master that servers.sh has failed to start', { skip: noSite }, async (t) => {
+  const { site } = await stoppedSite(t, COMPOSE);
+  await site.sh(`sed -i 's/^TIMEOUT_SECONDS=.*/TIMEOUT_SECONDS=1/' */verify.sh`);
+  await assertNotRetried(site, COMPOSE);
+});
