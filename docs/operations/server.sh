@@ -617,6 +617,7 @@ print_status() {
   if ! control is-running redis; then
     locate_snapshot configured
     echo "node-stopped $(describe_snapshot)"
+    echo "stopped-address $(node_address)"
     if [ -n "$(configured save)" ] && ! in_data "[ -s \"\$1\" ]" </dev/null 2>/dev/null; then echo no-snapshot; fi
     if [ -s saved-at-stop ] && [ "$(cat saved-at-stop)" = "$(snapshot_version)" ]; then echo saved-at-stop; fi
     if grep -q '^save ' redis/redis.conf && [ -z "$(configured save)" ]; then echo never-saves; fi

@@ -162,6 +162,12 @@ $3 To accept the loss instead:
   ssh $1 sudo sh /etc/jambonz-redis/server.sh restart"
 }
 
+# During a migration, the master may be the old Redis on the host of a stopped node. A reply alone does not show that,
+# because a node that is loading its data replies too, and counts as stopped.
+is_running_old_redis() { # HOST PORT
+  ! grep -qxF "$1 stopped-address $1:$2" "$temporary/status" && upload_server "$1" "master-replies $1 $2"
+}
+
 # A master that has crashed loads its last snapshot, and the replicas would copy that. So a running replica with newer data
 # replaces it before it starts, and a stopped one keeps it from starting.
 protect_replicas() { # HOST PORT
@@ -169,6 +175,7 @@ protect_replicas() { # HOST PORT
   ! $are_replicas_protected || return 0
   are_replicas_protected=true
   contains "$(servers_with node-stopped)" "$1" || return 0
+  ! is_running_old_redis "$1" "$2" || return 0
   # An append-only file has no offset to compare, and lacks only the writes that the host had not synchronized.
   ! contains "$(servers_with append-only)" "$1" || return 0
 
