@@ -8,7 +8,7 @@ const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const { SERVERS, SUPERVISORS, Site, noSite } = require('./site');
 
-const [MASTER] = SERVERS;
+const [MASTER, SECOND, LAST] = SERVERS;
 const [SYSTEMD, COMPOSE] = SUPERVISORS;
 const INSTALLED = '/etc/jambonz-redis';
 const NEWER_DATA = /10\.0\.0\.11 was not started, because the replica on 10\.0\.0\.12 has newer data/;
@@ -18,14 +18,14 @@ async function stoppedSite(t, { option, data }) {
   const site = await Site.installed(t, option);
   await site.sh(`mkdir $SITE/wrappers
     for name in systemctl docker; do ln -s ${__dirname}/automatic-starts.sh $SITE/wrappers/$name; done
-    echo PATH=$SITE/wrappers:$PATH | tee -a */server.env
+    echo PATH=/run/broken:$SITE/wrappers:$PATH | tee -a */server.env
     cli -h ${MASTER} save; ssh ${MASTER} cp -p ${data}/dump.rdb ${data}/older.rdb
     printf 'set last write\\nwait 2 0\\n' | cli -h ${MASTER}
     ./servers.sh stop
     for host in ${SERVERS.join(' ')}; do ssh $host tar -cf /run/stopped.tar ${data} ${INSTALLED}; done`);
 
   const undo = `./servers.sh stop || true
-    for host in ${SERVERS.join(' ')}; do ssh $host 'rm -rf ${data} ${INSTALLED}; tar -C / -xf /run/stopped.tar'; done`;
+    for host in ${SERVERS.join(' ')}; do ssh $host 'rm -rf /run/broken ${data} ${INSTALLED}; tar -C / -xf /run/stopped.tar'; done`;
   const check = (name, test) => t.test(name, () => test().finally(() => site.sh(undo)));
   return { site, check };
 }
@@ -47,6 +47,11 @@ async function assertNotRetried(site, { data }) {
   await assertRefused(site, NEWER_DATA);
 }
 
+/** @param {string} pattern of the shell, for the arguments with which ssh fails */
+const installWithFailingSsh = (pattern) => `mkdir -p ~/failing
+  printf '#!/bin/sh\\ncase "$*" in ${pattern}) exit 255 ;; esac; exec /usr/bin/ssh "$@"' > ~/failing/ssh
+  chmod +x ~/failing/ssh; PATH=~/failing:$PATH ./servers.sh install`;
+
 it('servers.sh install with systemd', { skip: noSite }, async (t) => {
   const { data } = SYSTEMD;
   const { site, check } = await stoppedSite(t, SYSTEMD);
@@ -58,6 +63,45 @@ it('servers.sh install with systemd', { skip: noSite }, async (t) => {
   });
 
   await check('keeps a master stopped that has failed to start', () => assertNotRetried(site, SYSTEMD));
+
+  const loseLastWrite = `ssh ${MASTER} mv ${data}/older.rdb ${data}/dump.rdb`;
+  const conf = `${INSTALLED}/redis/redis.conf`;
+  const breakCheck = (host) => `ssh ${host} install -D /bin/false /run/broken/redis-check-rdb`;
+  for (const [name, fault] of [
+    ['without its append-only file', `ssh ${MASTER} 'echo appendonly yes >> ${conf}'`],
+    ['without data or a "save" line', `${loseData}; ssh ${MASTER} sed -i /^save/d ${conf}`],
+    ['without data if no snapshot can be read', [loseData, ...[SECOND, LAST].map(breakCheck)].join('\n')],
+    ['whose outdated snapshot cannot be read', `${loseLastWrite}; ${breakCheck(MASTER)}`]
+  ]) {
+    await check(`refuses a master ${name}`, async () => {
+      await site.sh(fault);
+      await assertRefused(site, NEWER_DATA);
+    });
+  }
+
+  await check('refuses a master whose status is unknown', async () => {
+    await site.sh(loseData);
+    await assertRefused(site, /install failed on 10\.0\.0\.11/, installWithFailingSsh(`*${MASTER}*status`));
+  });
+
+  await check("refuses a master without data if the replicas' status is unknown", async () => {
+    await site.sh(loseData);
+    await assertRefused(site, /may have newer data/, installWithFailingSsh('*10.0.0.1[23]*status'));
+  });
+
+  await check('refuses a crashed master if a running replica cannot be compared', async () => {
+    await site.sh(`${loseLastWrite}
+      for host in ${SECOND} ${LAST}; do ssh $host systemctl start redis-node; done`);
+    await assertRefused(site, /may have newer data/, installWithFailingSsh('*is-ahead*'));
+
+    await site.sh(`for host in ${SECOND} ${LAST}; do cli -h $host acl setuser operator -info; done`);
+    await assertRefused(site, /may have newer data/);
+  });
+
+  await check('refuses a master without its installation while no Sentinel runs', async () => {
+    await site.sh(`${loseData} ${INSTALLED}`);
+    await assertRefused(site, /lost its installation/, `./servers.sh install ${MASTER}`);
+  });
 });
 
 it('Docker does not restart a master that servers.sh has failed to start', { skip: noSite }, async (t) => {

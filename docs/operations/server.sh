@@ -28,6 +28,7 @@ TAKE_OVER_SECONDS=45
 # servers.sh recognises these exit codes.
 OUTDATED=3
 OTHER_DEPLOYMENT=4
+NOT_AHEAD=8
 # verify.sh describes these.
 NOT_JOINED=5
 UNCONFIRMED=6
@@ -235,7 +236,7 @@ stop_node() { # COMMAND...
   rm -f saved-at-stop || true
   "$@" || return
   latest=$(snapshot_version)
-  if [ "$latest" != "$previous" ]; then
+  if [ -n "$latest" ] && [ "$latest" != "$previous" ]; then
     (umask 077 && echo "$latest" >saved-at-stop) || true
     return
   fi
@@ -595,11 +596,24 @@ known_master() {
   sentinel_setting 'monitor mymaster' | awk -v by=$shift_by '{ print $1, $2 + by }'
 }
 
-# Prints OFFSET REPLICATION_ID TIME of the node's snapshot, or nothing. Only its header is checked, because the file may be large.
+# Prints OFFSET REPLICATION_ID TIME of the node's snapshot, or nothing if it has no offset. Fails if the check cannot run.
+# Only its header is checked, because the file may be large.
 describe_snapshot() {
   in_data "f=\$(mktemp); head -c 4096 \"\$1\" >\$f && ${PACKAGE%-server}-check-rdb \$f || true; rm \$f" </dev/null 2>/dev/null |
     tr -d "'" | awk '/ AUX FIELD / { field[$(NF - 2)] = $NF }
-      END { if ("repl-offset" in field) print field["repl-offset"], field["repl-id"], field["ctime"] }'
+      END {
+        if ("repl-offset" in field) print field["repl-offset"], field["repl-id"], field["ctime"]
+        exit !NR
+      }'
+}
+
+has_data_file() { tool test -s "/$data/$1" </dev/null 2>/dev/null; } # NAME
+
+# With appendonly, Redis ignores the snapshot. From Redis 7 on, a manifest lists the append-only files.
+has_data_to_load() {
+  [ "$(configured appendonly)" = yes ] || { has_data_file "$snapshot"; return; }
+  log=$(configured appendfilename appendonly.aof)
+  has_data_file "$(configured appenddirname appendonlydir)/$log.manifest" || has_data_file "$log"
 }
 
 print_known_master() {
@@ -616,9 +630,10 @@ print_status() {
   if control is-running sentinel; then echo "sentinel $(sentinel_address)"; fi
   if ! control is-running redis; then
     locate_snapshot configured
-    echo "node-stopped $(describe_snapshot)"
+    position=
+    if has_data_to_load; then position=$(describe_snapshot) || echo unreadable-snapshot; else echo no-snapshot; fi
+    echo "node-stopped $position"
     echo "stopped-address $(node_address)"
-    if [ -n "$(configured save)" ] && ! in_data "[ -s \"\$1\" ]" </dev/null 2>/dev/null; then echo no-snapshot; fi
     if [ -s saved-at-stop ] && [ "$(cat saved-at-stop)" = "$(snapshot_version)" ]; then echo saved-at-stop; fi
     if grep -q '^save ' redis/redis.conf && [ -z "$(configured save)" ]; then echo never-saves; fi
     if starts_as_master; then echo stopped-as-master; fi
@@ -648,14 +663,16 @@ link_down_seconds() { # HOST PORT
 }
 
 # Succeeds if the node is a replica of that master, and has a higher offset. A replica without data reports 0 or 1.
+# Any failure other than NOT_AHEAD means that the answer is unknown.
 is_ahead() { # HOST PORT OFFSET
   cd $FOLDER
   load_settings
-  query_node INFO replication | awk -v master="$1 $2" -v saved="$3" '
+  query_node INFO replication | awk -v master="$1 $2" -v saved="$3" -v not_ahead=$NOT_AHEAD '
     { at = index($0, ":"); info[substr($0, 1, at - 1)] = substr($0, at + 1) }
     END {
+      if (!("role" in info)) exit 1
       offset = info["slave_repl_offset"] + 0
-      exit !(info["master_host"] " " info["master_port"] == master && offset > 1 && offset > saved + 0)
+      if (info["master_host"] " " info["master_port"] != master || offset <= 1 || offset <= saved + 0) exit not_ahead
     }'
 }
 

@@ -16,6 +16,7 @@ OUTDATED=3
 OTHER_DEPLOYMENT=4
 NOT_JOINED=5
 UNCONFIRMED=6
+NOT_AHEAD=8
 # A Sentinel discovers a replica within ten seconds, and corrects the role of a node within thirty.
 CHECK_SECONDS=40
 MIN_CHECK_SECONDS=5
@@ -75,6 +76,8 @@ read_all_status() {
 servers_with() { awk -v fact="$1" '$2 == fact { print $1 }' "$temporary/status"; } # FACT
 contains() { echo "$1" | tr ' ' '\n' | grep -qxF -e "$2"; } # LIST WORD
 without() { echo "$1" | tr ' ' '\n' | grep -vxF -e "$2" || true; } # LIST WORD
+has_fact() { contains "$(servers_with "$2")" "$1"; } # SERVER FACT
+lacks_status() { [ -d "./$1" ] && ! has_fact "$1" master && ! has_fact "$1" not-installed; } # SERVER
 
 # An outdated copy of this folder would install old passwords and certificates. A new server or a proxy cannot detect
 # that, so every server that can be reached checks the folder before any host is changed.
@@ -130,9 +133,11 @@ replace_master() { # HOST PORT
   return 1
 }
 
-# Prints the stopped servers whose snapshots continue the history of the master's snapshot. A missing offset is unknown,
-# but a master without a snapshot starts empty. If neither node saves, their snapshots are left over from a backup or a
-# synchronization.
+# Prints the stopped servers whose snapshots continue the history of the master's snapshot. A missing offset is unknown.
+# If neither node saves, their snapshots are left over from a backup or a synchronization.
+#
+# A master without a file to load starts empty, so any data counts, even if it has no offset to compare. A master whose
+# snapshot cannot be read gets the lowest offset too, unless it saved when it stopped.
 #
 # A master gets a new replication id when it starts or is promoted, and may not have saved since. So another id counts
 # too if a replica has saved it later, unless the master saved when it stopped, or a second replica still had its id.
@@ -140,11 +145,23 @@ saved_ahead_of() { # MASTER
   awk -v master="$1" '
     function saved_later(host) { return host != master && !(host in was_master) && time[host] >= time[master] + 0 }
     $2 == "node-stopped" && NF > 2 { offset[$1] = $3; id[$1] = $4; time[$1] = $5 }
-    $2 == "no-snapshot" && $1 == master { offset[$1] = 1 }
+    $2 == "no-snapshot" || $2 == "not-installed" { is_empty[$1] = 1 }
+    $2 == "unreadable-snapshot" { is_unreadable[$1] = 1 }
+    $2 == "append-only" { appends[$1] = 1 }
+    $2 == "node-stopped" { is_stopped[$1] = 1 }
     $2 == "stopped-as-master" { was_master[$1] = 1 }
     $2 == "saved-at-stop" && $1 == master { is_id_current = 1 }
     $2 == "never-saves" { never_saves[$1] = 1 }
     END {
+      if (is_empty[master]) {
+        for (host in is_stopped) {
+          if (is_empty[host] || (never_saves[master] && never_saves[host] && !appends[host])) continue
+          if (offset[host] > 1 || is_unreadable[host] || appends[host]) print host
+        }
+        exit
+      }
+
+      if (is_unreadable[master] && !is_id_current) offset[master] = 1
       if (!(master in offset)) exit
       for (host in offset) if (id[host] == id[master] && saved_later(host)) is_id_current = 1
       for (host in offset) {
@@ -155,11 +172,15 @@ saved_ahead_of() { # MASTER
     }' "$temporary/status" | sort
 }
 
-refuse_master() { # MASTER HOLDER ADVICE
+refuse_master() { # MASTER HOLDER ADVICE [VERB]
   fail "$failures
-$1 was not started, because the replica on $2 has newer data, which this master would erase.
+$1 was not started, because the replica on $2 ${4:-has} newer data, which this master would erase.
 $3 To accept the loss instead:
   ssh $1 sudo sh /etc/jambonz-redis/server.sh restart"
+}
+
+refuse_unchecked() { # MASTER HOLDER
+  refuse_master "$1" "$2" 'That replica could not be checked. Run this again when its host and its data node reply.' 'may have'
 }
 
 # During a migration, the master may be the old Redis on the host of a stopped node. A reply alone does not show that,
@@ -168,26 +189,55 @@ is_running_old_redis() { # HOST PORT
   ! grep -qxF "$1 stopped-address $1:$2" "$temporary/status" && upload_server "$1" "master-replies $1 $2"
 }
 
+# server.sh asks the Sentinels whether a new master would erase replicas, and takes their silence for a new deployment.
+protect_from_new_master() { # HOST PORT
+  [ -z "$(servers_with sentinel)$installed$unconfirmed" ] || return 0
+  holders=$(saved_ahead_of "$1")
+  for holder in $(servers_with node); do
+    upload_server "$holder" "is-ahead $1 $2 0" || [ $? != $NOT_AHEAD ] || continue
+    holders="$holders $holder"
+  done
+
+  for holder in $holders; do
+    # The master may be the old Redis of a migration.
+    ! upload_server "$holder" "master-replies $1 $2" || return 0
+    fail "$failures
+$1 was not started, because this master has lost its installation, and would erase the data on $holder.
+This command starts the other servers first: ./servers.sh install"
+  done
+}
+
 # A master that has crashed loads its last snapshot, and the replicas would copy that. So a running replica with newer data
 # replaces it before it starts, and a stopped one keeps it from starting.
 protect_replicas() { # HOST PORT
   # The status does not show that this script has started the master since.
   ! $are_replicas_protected || return 0
   are_replicas_protected=true
-  contains "$(servers_with node-stopped)" "$1" || return 0
+  if has_fact "$1" not-installed; then protect_from_new_master "$1" "$2"; fi
+  has_fact "$1" node-stopped || return 0
   ! is_running_old_redis "$1" "$2" || return 0
   # An append-only file has no offset to compare, and lacks only the writes that the host had not synchronized.
-  ! contains "$(servers_with append-only)" "$1" || return 0
+  if has_fact "$1" append-only && ! has_fact "$1" no-snapshot; then return; fi
 
   saved_offset=$(awk -v master="$1" '$1 == master && $2 == "node-stopped" { print $3; exit }' "$temporary/status")
+  unchecked=
   for holder in $(servers_with node); do
-    upload_server "$holder" "is-ahead $1 $2 ${saved_offset:-0}" || continue
-    ! replace_master "$1" "$2" || return 0
-    refuse_master "$1" "$holder" 'That replica could not be promoted. Leave the master stopped until it is; redis-native doctor shows how.'
+    if upload_server "$holder" "is-ahead $1 $2 ${saved_offset:-0}"; then
+      ! replace_master "$1" "$2" || return 0
+      refuse_master "$1" "$holder" 'That replica could not be promoted. Leave the master stopped until it is; redis-native doctor shows how.'
+    elif [ $? != $NOT_AHEAD ]; then
+      unchecked=$holder
+    fi
   done
   for holder in $(saved_ahead_of "$1"); do
     refuse_master "$1" "$holder" 'That replica is stopped. To keep its data, follow the steps in recovery.md.'
   done
+
+  [ -z "$unchecked" ] || has_fact "$1" saved-at-stop || refuse_unchecked "$1" "$unchecked"
+  # A host that ssh does not reach may be gone for good, so it holds up only a master that has lost all its data.
+  if has_fact "$1" no-snapshot && ! has_fact "$1" never-saves; then
+    for holder in $SERVERS; do ! lacks_status "$holder" || refuse_unchecked "$1" "$holder"; done
+  fi
 }
 
 # If replicas and their Sentinels start while the master is stopped, one is promoted although it may lack writes. The
@@ -232,10 +282,16 @@ on_each() { # ACTION HOST...
   step=$1
   shift
   for host; do
-    case $step in install | restart | restore) require_master "$host" ;; esac
-    echo "$host: $step"
     status=0
-    perform "$step" "$host" || status=$?
+    # A server without a status may be a master that has lost its data. The other actions need no upload, and must
+    # work without one, for example on a full disk.
+    case $step in install | restart | restore)
+      if lacks_status "$host" && ! read_status "$host" 2>/dev/null && [ "$step" = install ]; then status=1; fi
+      require_master "$host"
+      ;;
+    esac
+    echo "$host: $step"
+    [ $status != 0 ] || perform "$step" "$host" || status=$?
     if [ "$step" = install ] && [ $status != 0 ] && has_broken "$host"; then status=$NOT_JOINED; fi
     case $step:$status in
     *:0) ;;
@@ -303,7 +359,6 @@ install_servers() { # SERVERS
       fail "Nothing was changed. A redis.key of $host does not match its redis.crt. Run redis-native setup --renew."
   done
 
-  unconfirmed=
   on_each install $(start_order "$1")
   set -- $unconfirmed
   unconfirmed=
@@ -378,6 +433,7 @@ trap 'rm -r "$temporary"' EXIT
 : >"$temporary/status"
 failures=
 installed=
+unconfirmed=
 are_replicas_protected=false
 
 case $action in
