@@ -5,8 +5,9 @@
 // the faults share one, and each is undone before the next.
 
 const assert = require('node:assert/strict');
+const fs = require('node:fs');
 const { it } = require('node:test');
-const { SERVERS, SUPERVISORS, Site, noSite } = require('./site');
+const { SERVERS, SUPERVISORS, Site, blocksOf, noSite } = require('./site');
 
 const [MASTER, SECOND, LAST] = SERVERS;
 const [SYSTEMD, COMPOSE] = SUPERVISORS;
@@ -101,6 +102,30 @@ it('servers.sh install with systemd', { skip: noSite }, async (t) => {
   await check('refuses a master without its installation while no Sentinel runs', async () => {
     await site.sh(`${loseData} ${INSTALLED}`);
     await assertRefused(site, /lost its installation/, `./servers.sh install ${MASTER}`);
+  });
+
+  await t.test('enables the start at boot as the last step of recovery.md', async () => {
+    const step = (heading, index = 0) => blocksOf('recovery.md', heading)[index];
+    // The indentation keeps the page's `cd` and `cli` out of the operator's own shell.
+    const paste = (host, ...blocks) =>
+      site.sh(
+        `ssh ${host} bash <<'END'\n${[step('Prepare', 1), ...blocks].join('\n').replace(/^/gm, ' ')}\nEND`
+      );
+
+    await site.sh(`${loseData}; for host in ${SERVERS.join(' ')}; do ssh $host rm -rf /run/at-boot; done`);
+    await paste(SECOND, step('5.'), step('6.'));
+    for (const host of [MASTER, LAST]) await paste(host, step('5.'), step('5.', 1), step('6.'));
+    for (const host of [MASTER, LAST]) await site.until(`cli -h ${host} role`, /connected/);
+    for (const host of SERVERS) await paste(host, step('7.'));
+
+    const page = fs.readFileSync(require.resolve('../../docs/recovery.md'), 'utf8');
+    const [lastStep] = page.split('### 7.')[1].split('\n## ');
+    for (const command of new Set(lastStep.match(/\.\/servers\.sh install/g))) await site.sh(command);
+
+    for (const host of SERVERS) {
+      assert.equal(await site.sh(`ssh ${host} ls /run/at-boot`), 'redis-node redis-watch');
+      assert.equal(await site.sh(`cli -h ${host} get last`), 'write');
+    }
   });
 });
 
