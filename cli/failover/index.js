@@ -12,13 +12,7 @@ const { deferSignals } = require('../terminal/signals');
 const { prepare, prepareAgain } = require('./prepare');
 const { restorePriorities } = require('./replica-priority');
 const { execute } = require('./run');
-const {
-  describeLostMaster,
-  describePlan,
-  describeRefusal,
-  createStepLog,
-  questionFor
-} = require('./messages');
+const { describePlan, describeRefusal, createStepLog, questionFor } = require('./messages');
 
 const USAGE = `usage: redis-native failover [options]
 
@@ -60,10 +54,10 @@ async function change(prepared, { to, json }) {
   const { steps, log } = createStepLog(json ? undefined : say);
   const { signal } = deferSignals();
   try {
-    const { from, to: master, waited, notes } = await execute(prepared, { to, log, signal });
+    const { from, to: master, waited, notes, isMasterLost } = await execute(prepared, { to, log, signal });
     const exitCode = notes.length > 0 ? 1 : 0;
     const pause = waited === undefined ? '' : ` Writes were paused for ${(waited / 1000).toFixed(1)} s.`;
-    const state = notes.includes(describeLostMaster(master)) ? 'was promoted' : 'is the master';
+    const state = isMasterLost ? 'was promoted' : 'is the master';
     const roles = `${master} ${state}${exitCode === 0 ? `, and ${from} a replica` : ''}.`;
     if (json) sayJson({ exitCode, from, to: master, waited, notes, steps });
     else for (const line of [roles + pause, ...notes]) say(line);

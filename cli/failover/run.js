@@ -21,6 +21,7 @@ const { switchOver } = require('./switchover');
  * @property {string} to the new master's address
  * @property {number} [waited] how long writes were paused, in ms
  * @property {string} [loss] why acknowledged writes may be lost; `notes` has it too
+ * @property {boolean} isMasterLost whether the new master no longer confirms its role; `notes` has it too
  * @property {string[]} notes what the operator still has to do or know
  */
 
@@ -117,13 +118,15 @@ async function execute(prepared, context) {
     return isStable || isOldMasterDown;
   }, STABLE_TIMEOUT_MS);
 
+  let isMasterLost = false;
   if (!isStable) {
     const [promoted] = topology.candidates(outcome.to);
     const isMaster = async () => (await roleOf(promoted)).role === 'master';
-    if (promoted && !(await until(isMaster, ROLE_TIMEOUT_MS))) notes.push(describeLostMaster(outcome.to));
+    isMasterLost = promoted !== undefined && !(await until(isMaster, ROLE_TIMEOUT_MS));
+    if (isMasterLost) notes.push(describeLostMaster(outcome.to));
     else notes.push(`${from} does not replicate from ${outcome.to} yet. Stop no other node until it does.`);
   }
-  return { from, ...outcome, notes };
+  return { from, ...outcome, isMasterLost, notes };
 }
 
 module.exports = { execute };

@@ -7,8 +7,6 @@ const { fromText } = require('../../shared/address');
 const { ok } = require('../finding');
 const { DOCTOR_AS_OPERATOR } = require('../commands');
 const { sharedHosts } = require('../failover-readiness');
-const { CHAINED_REPLICA } = require('./followers');
-const { AUTH_PASS } = require('./role-change');
 
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../../facts/types').SentinelFacts} SentinelFacts */
@@ -21,16 +19,13 @@ function usesNames({ resolvesNames, names, replicas = [], peers = [] }) {
 }
 
 /**
- * @param {string[]} subjects the conditions that doctor could not read
- * @param {import('../../facts/types').Facts} facts
- * @returns {string} those conditions, and the least intrusive way to check them
+ * @param {Scene} scene
+ * @returns {string} the conditions that doctor could not read, and the least intrusive way to check them
  */
-function uncheckedText(subjects, { configuration }) {
-  const list = `Not checked, because doctor cannot read them: ${subjects.join(', ')}.`;
-  const isOperator = configuration.appsUser !== undefined;
-  const isHiddenFromAll = (/** @type {string} */ subject) =>
-    subject === AUTH_PASS || subject.startsWith(CHAINED_REPLICA);
-  if (isOperator || subjects.every(isHiddenFromAll))
+function uncheckedText({ facts, unchecked, hiddenFromAll }) {
+  const list = `Not checked, because doctor cannot read them: ${[...unchecked].join(', ')}.`;
+  const isOperator = facts.configuration.appsUser !== undefined;
+  if (isOperator || hiddenFromAll.size === unchecked.size)
     return `${list} To test a failover, run doctor --failover${isOperator ? '' : " with an operator's credentials"}.`;
 
   return (
@@ -43,7 +38,8 @@ function uncheckedText(subjects, { configuration }) {
  * @param {Scene} scene
  * @returns {Finding[]} what the verdict assumes
  */
-function assumptionsOf({ facts, isOnOneHost, isPlanned, monitoring, unchecked }) {
+function assumptionsOf(scene) {
+  const { facts, isOnOneHost, isPlanned, monitoring, unchecked } = scene;
   const findings = [];
   if (isOnOneHost && !isPlanned) {
     // If `sentinels-share-a-host` reports the reason, it is not repeated here.
@@ -59,7 +55,7 @@ function assumptionsOf({ facts, isOnOneHost, isPlanned, monitoring, unchecked })
       'A lookup blocks a Sentinel, and one that takes a second can prevent the failover.';
     findings.push(ok('failover-host-names', text));
   }
-  if (unchecked.size > 0) findings.push(ok('failover-unchecked', uncheckedText([...unchecked], facts)));
+  if (unchecked.size > 0) findings.push(ok('failover-unchecked', uncheckedText(scene)));
   return findings;
 }
 

@@ -14,8 +14,6 @@ const { aliasesOf, failsWithMaster } = require('./topology');
 /** @typedef {import('../../facts/types').SentinelFacts} SentinelFacts */
 /** @typedef {import('./scene').Scene} Scene */
 
-/** Begins a subject in the list of unchecked conditions. */
-const CHAINED_REPLICA = 'the settings of the chained replica';
 /** Further subjects in that list. */
 const CERTIFICATE_USERS = "the users in the nodes' client certificates";
 const CLIENT_AUTH_SETTINGS = 'whether the nodes need the clientAuth that their certificates lack';
@@ -79,7 +77,7 @@ function followersOf(successor, leader, scene) {
   const seen = replicasSeenBy(leader, scene) ?? [];
   const chained = scene.nodeAt(successor)?.followers ?? [];
   for (const address of chained.filter((one) => !scene.nodeAt(one)))
-    scene.unchecked.add(`${CHAINED_REPLICA} ${address}`);
+    scene.addHiddenFromAll(`the settings of the chained replica ${address}`);
 
   /** @type {Map<string, string | undefined>} why each replica would not turn to the new master */
   const others = new Map(seen.map((one) => [one.address, whyNotRedirected(one, leader, scene)]));
@@ -117,4 +115,4 @@ function checkRejoining(successor, successors, scene) {
   });
 }
 
-module.exports = { CHAINED_REPLICA, checkRejoining, followersOf };
+module.exports = { checkRejoining, followersOf };

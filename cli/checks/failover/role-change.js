@@ -47,10 +47,10 @@ function roleChangeFailures({ address, expected, promotion }, sentinel) {
  * @param {Scene} scene
  * @returns {Finding[]}
  */
-function checkPromotion(node, leader, { unchecked }) {
-  if (!node?.promotion?.denied) unchecked.add(PERMISSIONS);
+function checkPromotion(node, leader, scene) {
+  if (!node?.promotion?.denied) scene.unchecked.add(PERMISSIONS);
   // A Sentinel's connections outlast a password change, but the promotion closes them.
-  if (!node?.promotion?.isLoginCurrent) unchecked.add(AUTH_PASS);
+  if (!node?.promotion?.isLoginCurrent) scene.addHiddenFromAll(AUTH_PASS);
   return aboutEach(node ? [node] : [], (one) => roleChangeFailures(one, leader));
 }
 
@@ -93,4 +93,4 @@ function checkRenamed({ facts, masterNode, monitoring }) {
   });
 }
 
-module.exports = { AUTH_PASS, checkOtherRoleChanges, checkPromotion, checkRenamed, roleChangeFailures };
+module.exports = { checkOtherRoleChanges, checkPromotion, checkRenamed, roleChangeFailures };

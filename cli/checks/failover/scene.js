@@ -9,6 +9,8 @@ const { fromText } = require('../../shared/address');
 class Scene {
   /** @type {Set<string>} the conditions that doctor may not read, and assumes to hold */
   unchecked = new Set();
+  /** @type {Set<string>} those of them that an operator cannot read either */
+  hiddenFromAll = new Set();
 
   /**
    * @param {import('../../facts/types').Facts} facts with a Sentinel that monitors the master
@@ -87,6 +89,12 @@ class Scene {
       return [host, ...(this.facts.hosts?.find(({ name }) => name === host)?.addresses ?? [])];
     };
     return namesOf(one).some((name) => namesOf(other).includes(name));
+  }
+
+  /** @param {string} condition that doctor cannot read with any credentials */
+  addHiddenFromAll(condition) {
+    this.unchecked.add(condition);
+    this.hiddenFromAll.add(condition);
   }
 }
 

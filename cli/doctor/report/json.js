@@ -8,6 +8,7 @@ const INTERNAL_FIELDS = new Set([
   'hasNeverReplied',
   'isFirst',
   'isLastSeenDenied',
+  'isMasterLost',
   'isOverdue',
   'isWriteUnanswered',
   'lacksBlacklistKey',
