@@ -7,10 +7,12 @@ if [ "$1" = --machine ]; then
   root=$SITE/root
   mount -t tmpfs -o mode=755 tmpfs "$root"
   cd "$root"
-  mkdir -p etc/systemd/system var/lib run tmp home/operator opt/bin host-root
+  mkdir -p etc/ssl etc/systemd/system var/lib run tmp home/operator opt/bin host-root
   chmod 1777 tmp
   for name in bin sbin lib lib64; do [ ! -e /$name ] || ln -s usr/$name $name; done
-  for folder in /usr /dev /proc /etc/alternatives /etc/ssl "${@:3}"; do mount --mkdir --rbind "$folder" ".$folder"; done
+  for folder in /usr /dev /proc /etc/alternatives "${@:3}"; do mount --mkdir --rbind "$folder" ".$folder"; done
+  # The hosts have no public CA certificates, because each `openssl x509` would spend most of its time reading them.
+  [ ! -f /etc/ssl/openssl.cnf ] || cp /etc/ssl/openssl.cnf etc/ssl
   mount --mkdir --bind "$SITE" ".$SITE"
   # Only root may enter the cache's folders, so their subfolders are mounted.
   for part in bin lib; do

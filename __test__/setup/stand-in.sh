@@ -2,7 +2,7 @@
 # Stands in for ssh, sudo, systemctl, journalctl, docker, apt and dpkg on the hosts of machines.sh, depending on the name it is called by.
 set -eu
 
-is_running() { [ -f "/run/$1.pid" ] && kill -0 "$(cat "/run/$1.pid")" 2>/dev/null; }
+is_running() { [ -f "/run/$1.pid" ] && kill -0 "$(<"/run/$1.pid")" 2>/dev/null; }
 
 start() { # NAME COMMAND...
   ! is_running "$1" || return 0
@@ -17,7 +17,7 @@ start() { # NAME COMMAND...
 
 stop() {
   is_running "$1" || return 0
-  pid=$(cat "/run/$1.pid")
+  pid=$(<"/run/$1.pid")
   rm "/run/$1.pid"
   kill "$pid"
   while kill -0 "$pid" 2>/dev/null; do
@@ -59,12 +59,12 @@ run_once() { # UNIT
 }
 
 name=${*: -1}
-if [ "$(basename "$0")" = apt-get ]; then
+if [ "${0##*/}" = apt-get ]; then
   echo 'Reading package lists...'
   [ ! -e "/run/apt-$1-fails" ] || { echo "E: apt cannot $1" >&2 && exit 100; }
 fi
 
-case "$(basename "$0") $*" in
+case "${0##*/} $*" in
 ssh*)
   [ "$1" != -n ] || shift
   [ "$1" != -o ] || shift 2
