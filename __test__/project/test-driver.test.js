@@ -11,6 +11,7 @@ const { describe, it } = require('node:test');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const testFiles = require('../../scripts/test-runner/files');
+const { describeSlowest } = require('../../scripts/test-runner/results');
 const { longestFirst } = require('../../scripts/test-runner/schedule');
 const { toolSteps } = require('../../scripts/test-runner/steps');
 
@@ -207,6 +208,20 @@ describe('npm test', () => {
   it('starts the longest files first, and estimates the time of a new one', () => {
     const files = ['', '', '// test: sensitive', ''].map((text) => fileWith(text));
     assert.deepEqual(longestFirst(files, { [files[0]]: 1, [files[3]]: 100 }), [...files].reverse());
+  });
+
+  it('without recorded times, starts a file that declares early first, and a large file before a small one', () => {
+    const texts = ['', '\n'.repeat(2000), '// test: sensitive slow', '// test: early'];
+    const files = texts.map((text) => fileWith(text));
+    assert.deepEqual(longestFirst(files, {}), [...files].reverse());
+  });
+
+  it('names the five slowest files in the summary', () => {
+    const [output, summary] = runDriver(Array(6).fill(`it('good', () => {});`)).stdout.split('=== summary');
+    assert.equal(summary.match(/\.test\.js \([\d.]+ s\)$/gm).length, 5, output);
+
+    const lines = describeSlowest({ times: { a: 2, b: 10, c: 1, d: 5, e: 30, f: 4 } });
+    assert.deepEqual(lines.join('\n').match(/\w(?= \()/g), ['e', 'b', 'd', 'f', 'a']);
   });
 
   it('runs only the tests that --name selects', () => {

@@ -34,6 +34,8 @@ const WORDS = [
   'cli',
   // It is part of `--only client`, although its folder declares `cli`.
   'client',
+  // It takes several minutes, so it starts first even on a machine that has not recorded its time.
+  'early',
   // It is part of `--quick`, so it must not load an npm package or download a program.
   'quick',
   // It tests what differs between versions of Node.js, such as Node-API, V8, TLS or modules. So `--also` repeats it.
@@ -117,6 +119,7 @@ const declares = (word) => (file) => declarationOf(file).includes(word);
 
 const dependsOnNodeVersion = declares('runtime');
 const isSlow = declares('slow');
+const startsEarly = declares('early');
 
 /** @returns {string[]} the files of `npm test -- --quick` */
 const quickFiles = () => testFilesIn('__test__').filter(declares('quick'));
@@ -152,6 +155,7 @@ module.exports = {
   partOf,
   quickFiles,
   runsAlone,
+  startsEarly,
   testFilesIn,
   timeoutOf
 };

@@ -9,7 +9,7 @@ const { buildForMusl } = require('../cross/musl');
 const { VERSIONS, latestOf } = require('../downloads/node-versions');
 const { download } = require('./downloads');
 const { dependsOnNodeVersion, downloadsOf, partOf, quickFiles, testFilesIn } = require('./files');
-const { describeCounts, failSkipsInCi, oneCheck, total } = require('./results');
+const { describeCounts, describeSlowest, failSkipsInCi, oneCheck, total } = require('./results');
 const { nodeStep, toolSteps } = require('./steps');
 
 /** @param {string} version @returns {string} such as 24 */
@@ -107,11 +107,12 @@ async function redisServer() {
 function preparations({ parts, downloads, isSubset, musl, needsPackages }) {
   /** @type {Array<[string, () => Promise<unknown>]>} */
   const all = needsPackages ? [['npm packages', ensureDependencies]] : [];
+  const build = musl ? buildForMusl : () => ensureBuilt({ quick: isSubset });
   if (parts.includes('js'))
     all.push(
-      ['native addon', musl ? buildForMusl : () => ensureBuilt({ quick: isSubset })],
-      ['redis server', redisServer],
-      ['downloads', () => download(downloads)]
+      // The last part of a release build uses only one processor.
+      ['native addon and downloads', () => Promise.all([build(), download(downloads)])],
+      ['redis server', redisServer]
     );
   return all.map(([name, prepare]) => ({ name, execute: () => prepare().then(() => total([])) }));
 }
@@ -146,6 +147,7 @@ function report(results) {
       `${verdictOf(result).padEnd(6)} ${result.name} (${result.duration}): ${describeCounts(result.counts)}`
     );
     for (const failure of result.counts.failures ?? []) say(`       ${failure}`);
+    for (const line of describeSlowest(result.counts)) say(`       ${line}`);
   }
   const counts = total(results.map((result) => result.counts));
   // The last line is the verdict, for people and for programs that read only the end.

@@ -8,10 +8,12 @@
  * @property {number} failed
  * @property {string[]} skips the reason for each skipped test or suite
  * @property {string[]} [failures] one line for each failed JavaScript test, or for a crash
+ * @property {Record<string, number>} [times] the seconds that each JavaScript test file took
  */
 
 /** A skip with this reason is no missing prerequisite: the test makes no sense on this system or server. */
 const NOT_APPLICABLE = /^not applicable\b/;
+const SLOWEST_FILES = 5;
 
 /**
  * @param {boolean} success
@@ -55,4 +57,13 @@ function describeCounts({ passed, failed, skips }) {
   return `${passed} passed, ${failed} failed, ${skips.length} skipped${reasons && ` (${reasons})`}`;
 }
 
-module.exports = { describeCounts, failSkipsInCi, oneCheck, total, withExitCode };
+/** @param {Counts} counts @returns {string[]} lines that name the slowest files, unless only a few files ran */
+function describeSlowest({ times = {} }) {
+  const files = Object.keys(times).sort((one, other) => times[other] - times[one]);
+  if (files.length <= SLOWEST_FILES) return [];
+
+  const lines = files.slice(0, SLOWEST_FILES).map((file) => `  ${file} (${times[file].toFixed(1)} s)`);
+  return ['the slowest files:', ...lines];
+}
+
+module.exports = { describeCounts, describeSlowest, failSkipsInCi, oneCheck, total, withExitCode };

@@ -5,8 +5,9 @@
 const fs = require('node:fs');
 const os = require('node:os');
 const path = require('node:path');
+const { ROOT } = require('../common/root');
 const { cacheFolder } = require('../servers/cache');
-const { isSensitiveToDelays, isSlow, runsAlone } = require('./files');
+const { isSensitiveToDelays, isSlow, runsAlone, startsEarly } = require('./files');
 
 const CORES = os.availableParallelism();
 /** Most files mostly wait for servers, so this many run even if the processors are busy. */
@@ -39,7 +40,11 @@ function recordTimes(times) {
 
 /** @param {string} file @returns {number} seconds, for a file without a recorded time */
 function estimatedTime(file) {
-  return 10 + (isSlow(file) ? 40 : 0) + (isSensitiveToDelays(file) ? 30 : 0);
+  if (startsEarly(file)) return 300;
+
+  // A larger file has more tests, so each kilobyte counts as a second.
+  const kilobytes = fs.statSync(path.resolve(ROOT, file)).size / 1000;
+  return 5 + kilobytes + (isSlow(file) ? 40 : 0) + (isSensitiveToDelays(file) ? 30 : 0);
 }
 
 /** @param {string[]} files @param {Record<string, number>} times */

@@ -171,7 +171,7 @@ function nodeStep(candidates, { pattern, version, musl, timeout, records }) {
 
     const counts = total(results);
     if (!hasResults(counts)) throw new Error('no test has run');
-    return counts;
+    return { ...counts, times };
   }
   const runtime = musl ? ', musl' : version ? `, Node.js ${version}` : '';
   return { name: `JavaScript tests${runtime}`, execute };
