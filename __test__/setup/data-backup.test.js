@@ -1,4 +1,4 @@
-// test: alone-if-long download:servers
+// test: download:servers
 'use strict';
 
 // `servers.sh backup-data` and `restore-data` use the Sentinels' master and its real file.

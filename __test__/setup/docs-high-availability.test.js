@@ -1,4 +1,4 @@
-// test: sensitive alone-if-long download:servers
+// test: early sensitive alone-if-long download:servers
 'use strict';
 
 const assert = require('node:assert/strict');
@@ -152,7 +152,8 @@ async function maintain(site) {
   assert.deepEqual(await site.ask(NEW, ['exists', 'after-backup'], ['exists', 'call:20000']), [0, 1]);
 }
 
-describe('docs/high-availability.md, while apps write and count', { concurrency: ONE_PER_CORE }, () => {
+// These tests mostly wait, and no other file runs beside them.
+describe('docs/high-availability.md, while apps write and count', { concurrency: 2 * ONE_PER_CORE }, () => {
   it('migrates to three servers with TLS, and replaces a crashed master', { skip: lacksProxy }, async (t) => {
     const site = await oneRedis(t, 'redis-7.0');
     const { apps, stopProxyClient } = await migrate(site);
@@ -196,18 +197,6 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
     await maintain(site);
   });
 
-  it('says to start the old Redis again if it was stopped too early', { skip: noProxy }, async (t) => {
-    const site = await oneRedis(t, 'redis-7.0');
-    for (const heading of ['1.', '2.', '3.']) await site.sh(step(heading)[0]);
-    await site.until(DOCTOR, /Next: redis-native move lock/);
-    await site.sh('ssh 10.0.0.11 systemctl disable --now redis-server');
-    const report = await site.until(DOCTOR, /old Redis 10\.0\.0\.11:6379 is down.* Start it again/);
-    assert.doesNotMatch(report, /failover is in progress|replica-priority/);
-    assert.match(await site.sh(step('7.')[0], 2), /Start it again/);
-    await site.sh(step('Back from step 7')[0]);
-    await site.until(DOCTOR, /^jambonz works/);
-  });
-
   for (const server of ['redis-6.2', 'redis-8.8', 'valkey-9.1']) {
     it(`undoes each step: ${server}`, { skip: noProxy }, async (t) => {
       const site = await oneRedis(t, server);
@@ -241,5 +230,17 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
     await site.patch();
     assert.match(String(await site.ask(NEW, ['info', 'server'])), /redis_version:8\.8/);
     await site.audit(NEW, 4);
+  });
+
+  it('says to start the old Redis again if it was stopped too early', { skip: noProxy }, async (t) => {
+    const site = await oneRedis(t, 'redis-7.0');
+    for (const heading of ['1.', '2.', '3.']) await site.sh(step(heading)[0]);
+    await site.until(DOCTOR, /Next: redis-native move lock/);
+    await site.sh('ssh 10.0.0.11 systemctl disable --now redis-server');
+    const report = await site.until(DOCTOR, /old Redis 10\.0\.0\.11:6379 is down.* Start it again/);
+    assert.doesNotMatch(report, /failover is in progress|replica-priority/);
+    assert.match(await site.sh(step('7.')[0], 2), /Start it again/);
+    await site.sh(step('Back from step 7')[0]);
+    await site.until(DOCTOR, /^jambonz works/);
   });
 });

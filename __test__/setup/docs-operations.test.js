@@ -1,4 +1,4 @@
-// test: alone-if-long download:kubernetes download:servers
+// test: early sensitive download:kubernetes download:servers
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -1,4 +1,4 @@
-// test: alone-if-long download:servers
+// test: download:servers
 'use strict';
 
 // Follows the timer recipes of docs/recipes.md. The test starts each service itself, instead of its timer.

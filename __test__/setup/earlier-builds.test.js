@@ -1,4 +1,4 @@
-// test: alone-if-long download:servers
+// test: sensitive download:servers
 'use strict';
 
 // Continues with this build where an earlier one wrote the folder, and installed the servers.
@@ -14,7 +14,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { LONG } = require('../support/long-tests');
 const { runCommand } = require('../support/run-command');
 const { COMMITS, WITHOUT_DELAY, writeFolder } = require('./earlier-builds');
-const { OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
+const { ONE_PER_CORE, OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
 
 const APP = '. ./app.env';
 const block = (heading, index = 0) => blocksOf('operations.md', heading)[index];
@@ -77,7 +77,7 @@ describe('the folder of an earlier build', LONG, () => {
   }
 });
 
-describe('a deployment of an earlier build', { concurrency: true }, () => {
+describe('a deployment of an earlier build', { concurrency: ONE_PER_CORE }, () => {
   for (const commit of INSTALLED) {
     it(`is updated without a restart: ${commit.slice(0, 7)}`, { skip: noSite }, async (t) => {
       const site = await Site.start(t, 'redis-7.0');

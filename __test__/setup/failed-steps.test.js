@@ -1,4 +1,4 @@
-// test: alone-if-long download:servers
+// test: early download:servers
 'use strict';
 
 // servers.sh reports a step that has failed, and does not carry the damage to further hosts.

@@ -1,11 +1,11 @@
-// test: alone-if-long download:servers
+// test: download:servers
 'use strict';
 
 // `servers.sh install` succeeds only if every running Sentinel has had a reply from every running node and Sentinel.
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
-const { SERVERS, Site, blocksOf, noSite } = require('./site');
+const { ONE_PER_CORE, SERVERS, Site, blocksOf, noSite } = require('./site');
 
 const [FIRST, SECOND, LAST] = SERVERS;
 const [SET_UP] = blocksOf('operations.md', 'Set it up');
@@ -37,7 +37,7 @@ async function missingReplies(site, servers = '') {
   return missing;
 }
 
-describe('the check at the end of servers.sh install', { concurrency: true }, () => {
+describe('the check at the end of servers.sh install', { concurrency: ONE_PER_CORE }, () => {
   for (const [name, sources, host, port] of [
     ["the master's Sentinel", othersThan(FIRST), FIRST, 26379],
     ['a new replica', othersThan(LAST), LAST, 6379],

@@ -1,11 +1,11 @@
-// test: alone-if-long download:servers
+// test: download:servers
 'use strict';
 
 // `servers.sh install` checks that each server has joined the deployment, and repairs one that has not.
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
-const { OURS, Site, blocksOf, noSite } = require('./site');
+const { ONE_PER_CORE, OURS, Site, blocksOf, noSite } = require('./site');
 
 const APP = '. ./app.env';
 const block = (heading, index = 0) => blocksOf('operations.md', heading)[index];
@@ -25,7 +25,7 @@ const CLOCK = 'checks=0; date() { echo $checks; }; sleep() { checks=$((checks + 
 const giveUpAfter = (checks) =>
   `sed -i 's/^TIMEOUT_SECONDS=.*/TIMEOUT_SECONDS=${checks}; ${CLOCK}/' 10.0.0.12/verify.sh`;
 
-describe('servers.sh install', { concurrency: true }, () => {
+describe('servers.sh install', { concurrency: ONE_PER_CORE }, () => {
   it("shows apt's output only if apt fails", { skip: noSite }, async (t) => {
     const site = await Site.start(t, 'redis-7.0');
     await site.sh(block('Set it up').replace(/^\.\/servers\.sh install$/m, ''));

@@ -23,6 +23,8 @@ const OURS = '@jambonz/redis-native';
 const ORIGINAL = require.resolve('@jambonz/realtimedb-helpers');
 const SERVERS = ['10.0.0.11', '10.0.0.12', '10.0.0.13'];
 const AS_OPERATOR = 'set -a; . ./app.env; . ./operator.env;';
+/** Clients have the same CPU priority as the servers of stand-in.sh, because a starved client sees a failover too late. */
+const PRIORITY_NODE = 'nice -n -15 node';
 
 /** The option of `setup` for each supervisor, and where its stand-in keeps the data and the process ids. */
 const SUPERVISORS = [
@@ -51,10 +53,7 @@ const lacksProxy = lacksNamespaces || (!fs.existsSync('/usr/sbin/haproxy') && 'i
 const noSite = lacksNamespaces || unlessLongRun;
 const noProxy = lacksProxy || unlessLongRun;
 
-/**
- * The concurrency of tests whose sites have a proxy. Each such site can use a whole core of a slow machine, and a
- * starved proxy finds no master, because its checks allow 500 ms for a TLS handshake.
- */
+/** How many sites a test file runs at once. With more, it would starve the files that run beside it. */
 const ONE_PER_CORE = Math.max(2, os.availableParallelism());
 
 /** @returns {string[]} the shell commands of the section whose heading starts with this text */
@@ -158,7 +157,7 @@ class Site {
    */
   async app(library, variables) {
     const key = `app${this.apps.length}`;
-    const app = this.spawn(`set -a; ${variables}; node ${this.folder}/app.js ${library} ${key}`);
+    const app = this.spawn(`set -a; ${variables}; ${PRIORITY_NODE} ${this.folder}/app.js ${library} ${key}`);
     this.apps.push({ ...app, key, library });
     await app.ready();
     return app;
@@ -169,9 +168,9 @@ class Site {
    * @returns {Promise<() => Promise<{acknowledged: string[], failed: string[]}>>} stops it
    */
   async plainClient(host, port) {
-    const client = this.spawn(`node ${__dirname}/plain-client.js ${host} ${port}`);
+    const client = this.spawn(`${PRIORITY_NODE} ${__dirname}/plain-client.js ${host} ${port}`);
     await client.ready();
-    return async () => JSON.parse((await client.end()).text.replace('ready', ''));
+    return async () => JSON.parse((await client.end()).text.replace(/^[^{]*/, ''));
   }
 
   /** Asserts that the master has every acknowledged write of such a client. */

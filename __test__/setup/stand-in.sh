@@ -7,7 +7,8 @@ is_running() { [ -f "/run/$1.pid" ] && kill -0 "$(<"/run/$1.pid")" 2>/dev/null; 
 start() { # NAME COMMAND...
   ! is_running "$1" || return 0
   : >"/run/$1.log"
-  "${@:2}" </dev/null >>"/run/$1.log" 2>&1 &
+  # Real servers do not share their processors with other hosts and tests, so these get the CPU first.
+  nice -n -15 "${@:2}" </dev/null >>"/run/$1.log" 2>&1 &
   echo $! >"/run/$1.pid"
   until grep -q 'Ready to accept\|Sentinel ID\|New worker' "/run/$1.log"; do
     kill -0 $! || { cat "/run/$1.log" && exit 1; }

@@ -1,11 +1,11 @@
-// test: alone-if-long download:servers
+// test: download:servers
 'use strict';
 
 // `servers.sh stop` and `install` keep every acknowledged write, wherever the master is in the list.
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
-const { OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
+const { ONE_PER_CORE, OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
 
 const APP = '. ./app.env';
 const [FIRST, SECOND, LAST] = SERVERS;
@@ -28,7 +28,7 @@ async function assertKept(site, app) {
   assert.ok(written > 0 && length >= written && count >= counted, `${length} and ${count} remain of ${text}`);
 }
 
-describe('servers.sh stop, then install', { concurrency: true }, () => {
+describe('servers.sh stop, then install', { concurrency: ONE_PER_CORE }, () => {
   for (const [name, list] of [
     ['that is last in the folder', ''],
     ['that is named last', SERVERS.join(' ')]

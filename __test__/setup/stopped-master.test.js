@@ -1,4 +1,4 @@
-// test: download:servers
+// test: early download:servers
 'use strict';
 
 // While the last master is stopped, servers.sh must not let the Sentinels promote a replica that lacks writes.
@@ -6,7 +6,7 @@
 const assert = require('node:assert/strict');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { describe, it } = require('node:test');
-const { SERVERS, Site, blocksOf, noSite } = require('./site');
+const { ONE_PER_CORE, SERVERS, Site, blocksOf, noSite } = require('./site');
 
 const [MASTER, SECOND, LAST] = SERVERS;
 const REFUSAL = /was not started, because the last known master 10\.0\.0\.11:6379 is stopped or unreachable/;
@@ -40,7 +40,7 @@ it('servers.sh waits for a stopped master, unless it is gone for good', { skip: 
   assert.equal(await site.sh(`cli -h ${SECOND} get last`), 'write');
 });
 
-describe('a server is stopped for maintenance, and the master dies', { concurrency: 2 }, () => {
+describe('a server is stopped for maintenance, and the master dies', { concurrency: ONE_PER_CORE }, () => {
   async function install(t, server = 'redis-7.0', option = '') {
     const site = await Site.start(t, server);
     await site.sh(blocksOf('operations.md', 'Set it up')[0].replace('--out', `${option} --out`));
