@@ -10,9 +10,12 @@ async function main() {
   const { Redis } = require(name);
   assert.ok(client instanceof Redis);
   const key = `everyday:${process.pid}`;
+  const start = Date.now();
   await addKey(key, 'Grüße ☎', 60);
   assert.equal(await retrieveKey(key), 'Grüße ☎');
-  assert.equal(await client.ttl(key), 60);
+  const elapsedMs = 60_000 - (await client.pttl(key));
+  // Both clocks are rounded to milliseconds.
+  assert.ok(elapsedMs >= 0 && elapsedMs <= Date.now() - start + 1, `${elapsedMs} ms of 60 s have elapsed`);
   await deleteKey(key);
   await client.quit();
   process.stdout.write('works\n');
