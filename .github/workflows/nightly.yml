@@ -159,6 +159,8 @@ jobs:
       node: 24
       newest: true
       server: ${{ matrix.server }}
+      # The repetitions choose their own servers, so one job is enough.
+      repetitions: ${{ matrix.server == 'redis-7.0' }}
 
   newest-node:
     name: the client on the newest Node.js ${{ matrix.node }}

@@ -31,6 +31,7 @@ jobs:
     uses: ./.github/workflows/test.yml
     with:
       node: 24
+      repetitions: true
 
   artifacts:
     needs: check

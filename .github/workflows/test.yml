@@ -24,6 +24,10 @@ on:
         description: Run only `npm test -- --musl`. Do not combine it with a part.
         type: boolean
         default: false
+      repetitions:
+        description: Also run the repetitions that CONTRIBUTING.md describes
+        type: boolean
+        default: false
 
 permissions: {}
 
@@ -72,6 +76,7 @@ jobs:
           MUSL: ${{ inputs.musl }}
           NODE_MAJOR: ${{ inputs.node }}
           PART: ${{ inputs.part }}
+          REPETITIONS: ${{ inputs.repetitions && '1' || '' }}
           SERVER: ${{ inputs.server }}
         run: |
           found=$(node scripts/servers/redis-binary.js "$SERVER")

@@ -25,7 +25,7 @@ function fileWith(text, name = 'some') {
 }
 
 /** Runs the driver on a folder with one test file, or one for each element. */
-function runDriver(code, { flags = [], CI = '' } = {}) {
+function runDriver(code, { flags = [], CI = '', REPETITIONS = '' } = {}) {
   const folder = temporaryFolder('driver-');
   for (const [i, text] of [code].flat().entries()) {
     const name = i === 0 ? 'one' : `more-${i}`;
@@ -37,7 +37,7 @@ function runDriver(code, { flags = [], CI = '' } = {}) {
   // With NODE_TEST_CONTEXT, node --test would report to the run that this test is part of.
   const { NODE_TEST_CONTEXT, ...env } = process.env;
   const args = [path.join(ROOT, 'scripts/test-runner/index.js'), folder, ...flags];
-  return spawnSync(process.execPath, args, { env: { ...env, CI }, encoding: 'utf8' });
+  return spawnSync(process.execPath, args, { env: { ...env, CI, REPETITIONS }, encoding: 'utf8' });
 }
 
 /** Returns the driver's exit code and its last line. */
@@ -222,6 +222,19 @@ describe('npm test', () => {
 
     const lines = describeSlowest({ times: { a: 2, b: 10, c: 1, d: 5, e: 30, f: 4 } });
     assert.deepEqual(lines.join('\n').match(/\w(?= \()/g), ['e', 'b', 'd', 'f', 'a']);
+  });
+
+  it('runs a repetition only with REPETITIONS, which the nightly and release workflows set', () => {
+    const code = `const { itRepeats } = require(${JSON.stringify(require.resolve('../support/long-tests'))});
+      it('good', () => {});
+      itRepeats('bad', () => { throw new Error(); });`;
+    assert.deepEqual(npmTest(code, { CI: 'true' }), [0, '1 passed, 0 failed, 0 skipped']);
+    const selected = npmTest(code, { REPETITIONS: '1', flags: ['--name', 'repetition'] });
+    assert.deepEqual(selected, [1, '0 passed, 1 failed, 0 skipped']);
+
+    const workflow = (name) => fs.readFileSync(path.join(ROOT, `.github/workflows/${name}.yml`), 'utf8');
+    assert.match(workflow('test'), /^ +REPETITIONS: .*inputs\.repetitions/m);
+    for (const name of ['nightly', 'release']) assert.match(workflow(name), /^ +repetitions: (?!false)/m);
   });
 
   it('runs only the tests that --name selects', () => {

@@ -5,6 +5,7 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
+const { itRepeats } = require('../support/long-tests');
 const { ONE_PER_CORE, SERVERS, SUPERVISORS, Site, noSite } = require('./site');
 
 const [FIRST, SECOND, LAST] = SERVERS;
@@ -20,6 +21,9 @@ async function assertRoundTrip(site, master, replica) {
 }
 
 for (const { name, option, data } of SUPERVISORS) {
+  /** For a decision that the scripts make in the same way under both supervisors. */
+  const itShared = option ? itRepeats : it;
+
   describe(`backup-data and restore-data with ${name}`, { concurrency: ONE_PER_CORE }, () => {
     it('follow dir and dbfilename, or refuse', { skip: noSite }, async (t) => {
       const site = await Site.installed(t, option);
@@ -36,7 +40,7 @@ for (const { name, option, data } of SUPERVISORS) {
       assert.match(await site.sh(RESTORE, 1), /Nothing was changed.* another dir or dbfilename/);
     });
 
-    it('pass over a replaced master that still runs', { skip: noSite }, async (t) => {
+    itShared('pass over a replaced master that still runs', { skip: noSite }, async (t) => {
       const site = await Site.installed(t, option);
       await site.sh(`for host in ${SECOND} ${LAST}; do ssh $host ip route add blackhole ${FIRST}; done`);
       const roles = await site.until(
@@ -47,7 +51,7 @@ for (const { name, option, data } of SUPERVISORS) {
       await assertRoundTrip(site, ...(roles.startsWith('master') ? [SECOND, LAST] : [LAST, SECOND]));
     });
 
-    it('keep the data from before each restore', { skip: noSite }, async (t) => {
+    itShared('keep the data from before each restore', { skip: noSite }, async (t) => {
       const site = await Site.installed(t, option);
       const copies = { first: 'before-restore-1', second: 'before-restore-2', third: 'before-restore' };
       await site.sh(BACK_UP);

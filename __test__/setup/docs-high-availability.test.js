@@ -15,7 +15,7 @@ const {
   lacksProxy,
   noProxy
 } = require('./site');
-const { isLongRun } = require('../support/long-tests');
+const { isLongRun, itRepeats } = require('../support/long-tests');
 
 const OLD = 'JAMBONES_REDIS_HOST=10.0.0.11 JAMBONES_REDIS_PORT=6379';
 const NEW = '. ./app.env';
@@ -198,7 +198,9 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
   });
 
   for (const server of ['redis-6.2', 'redis-8.8', 'valkey-9.1']) {
-    it(`undoes each step: ${server}`, { skip: noProxy }, async (t) => {
+    // The test of the upgrade also migrates Redis 6.2.
+    const test = server === 'redis-6.2' ? itRepeats : it;
+    test(`undoes each step: ${server}`, { skip: noProxy }, async (t) => {
       const site = await oneRedis(t, server);
       const { apps, stopProxyClient } = await migrate(site, server === 'redis-8.8' ? '--compose' : '');
       let [ours, original] = await turnOnTls(site, apps);

@@ -6,6 +6,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { template } = require('../../cli/setup/template');
+const { itRepeats } = require('../support/long-tests');
 const { AS_OPERATOR, ONE_PER_CORE, SERVERS, SUPERVISORS, Site, noProxy, noSite } = require('./site');
 
 const [FIRST, SECOND, LAST] = SERVERS;
@@ -31,6 +32,8 @@ it('servers.sh waits for a node that loads, but not for one that hangs', { skip:
 });
 
 for (const { name, option, data, nodePid, sentinelPid } of SUPERVISORS) {
+  /** For a decision that the scripts make in the same way under both supervisors. */
+  const itShared = option ? itRepeats : it;
   /** A folder takes the name of the node's temporary file. */
   const preventSaving = (host) => `ssh ${host} 'mkdir ${data}/temp-$(cat ${nodePid}).rdb'`;
   const processIds = (site, hosts) =>
@@ -42,7 +45,8 @@ for (const { name, option, data, nodePid, sentinelPid } of SUPERVISORS) {
       ['its installation', FIRST, 'true'],
       ['its promotion', LAST, `cli -h ${LAST} save; ${AS_OPERATOR} redis-native failover --yes --to ${LAST}`]
     ]) {
-      it(`keeps the writes that the master could not save since ${since}`, { skip: noSite }, async (t) => {
+      const test = since === 'its promotion' ? itShared : it;
+      test(`keeps the writes that the master could not save since ${since}`, { skip: noSite }, async (t) => {
         const site = await Site.installed(t, option);
         await site.until(`${history}; cli -h ${master} role | sed -n 1p`, /master$/);
         await site.sh(`${write(master)}; ${preventSaving(master)}`);
@@ -67,7 +71,7 @@ for (const { name, option, data, nodePid, sentinelPid } of SUPERVISORS) {
       assert.equal(await site.sh(`cli -h ${LAST} exists large`), '0');
     });
 
-    it('starts after a normal stop if no node saves', { skip: noSite }, async (t) => {
+    itShared('starts after a normal stop if no node saves', { skip: noSite }, async (t) => {
       const site = await Site.installed(t, option);
       await site.sh(`cli -h ${FIRST} save; ${write(FIRST)}; cli -h ${LAST} save
         for host in ${SERVERS.join(' ')}; do cli -h $host config set save ''; cli -h $host config rewrite; done
@@ -83,7 +87,7 @@ for (const { name, option, data, nodePid, sentinelPid } of SUPERVISORS) {
       assert.equal(await site.sh(`ssh ${FIRST} ss -Hltn; cli -h ${LAST} get last`), 'write');
     });
 
-    it('changes no server if a key does not match its certificate', { skip: noSite }, async (t) => {
+    itShared('changes no server if a key does not match its certificate', { skip: noSite }, async (t) => {
       const site = await Site.installed(t, option);
       const before = await processIds(site, SERVERS);
       for (const fault of [
