@@ -37,14 +37,23 @@ function buildOf(commit) {
   return build;
 }
 
+/** Creating the certificates is slow, so folders with the same commit and options get the same files. */
+const generated = new Map();
+
+function filesAt(commit, { hosts, compose }) {
+  const { serversOf } = require(path.join(buildOf(commit), 'cli/setup/addresses'));
+  const { filesOf } = require(path.join(buildOf(commit), 'cli/setup/files'));
+  const key = JSON.stringify([commit, hosts, compose]);
+  if (!generated.has(key)) generated.set(key, filesOf({ servers: serversOf(hosts), compose }));
+  return generated.get(key);
+}
+
 /**
  * Writes a deployment folder with the code and the templates of that commit.
  * @param {{hosts: string[], compose?: boolean}} options
  */
-function writeFolder(commit, folder, { hosts, compose }) {
-  const { serversOf } = require(path.join(buildOf(commit), 'cli/setup/addresses'));
-  const { filesOf } = require(path.join(buildOf(commit), 'cli/setup/files'));
-  for (const [name, text] of Object.entries(filesOf({ servers: serversOf(hosts), compose }))) {
+function writeFolder(commit, folder, options) {
+  for (const [name, text] of Object.entries(filesAt(commit, options))) {
     fs.mkdirSync(path.join(folder, name, '..'), { recursive: true });
     fs.writeFileSync(path.join(folder, name), text, { mode: 0o700 });
   }
