@@ -159,6 +159,7 @@ it('a password among the Sentinels is ignored with a warning that does not show 
     `a.test,b.test,sentinelPassword=${PASSWORD}`,
     `sentinelPassword=${PASSWORD},a.test,b.test`,
     `a.test:26379,sentinelPassword=a,${PASSWORD},b.test:26379`,
+    `sentinelPassword=${PASSWORD}:1,a.test,b.test`,
     `a.test,SENTINEL_PASSWORD=${PASSWORD},b.test:26379`,
     `a.test,password=a,${PASSWORD},b.test:26379`,
     `password=${PASSWORD}:1,a.test:26379,b.test:26379`

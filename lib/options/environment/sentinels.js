@@ -72,7 +72,7 @@ function entriesOf(list) {
 function entriesBesidePassword(list) {
   const entries = entriesOf(list.replace(/\s*=/g, '='));
   const passwordAt = entries.findIndex(hasPasswordSetting);
-  const hasPort = (/** @type {string} */ entry) => /:\d+$/.test(entry);
+  const hasPort = (/** @type {string} */ entry) => /^[^=]*:\d+$/.test(entry);
 
   // A later entry without a port may be a part of the password. But a name such as `sentinelPassword` is not from a
   // connection string, so in a list without any port, such entries are taken for the Sentinels.
