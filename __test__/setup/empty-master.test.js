@@ -90,6 +90,23 @@ it('servers.sh install with systemd', { skip: noSite }, async (t) => {
     await assertRefused(site, /may have newer data/, installWithFailingSsh('*10.0.0.1[23]*status'));
   });
 
+  await check('starts a master without data if a running replica has none either', async () => {
+    await site.sh(`${loseData}; ssh ${SECOND} 'rm -r ${data}; systemctl start redis-node'`);
+    await site.sh(`${installWithFailingSsh(`*${LAST}*`)} ${MASTER} ${SECOND}`);
+  });
+
+  await check('refuses a master whose append-only file was truncated after its stop', async () => {
+    await site.sh(`for host in ${SERVERS.join(' ')}; do
+        ssh $host 'echo appendonly yes >> ${conf}; systemctl start redis-node'
+      done`);
+    for (const host of [SECOND, LAST]) await site.until(`cli -h ${host} role`, /connected/);
+    await site.sh(`printf 'set last write\\nwait 2 0\\n' | cli -h ${MASTER}
+      ./servers.sh stop; ./servers.sh install; ./servers.sh stop`);
+
+    await site.sh(`ssh ${MASTER} 'find ${data} -name "*.aof" | xargs truncate -s -5'`);
+    await assertRefused(site, NEWER_DATA);
+  });
+
   await check('refuses a crashed master if a running replica cannot be compared', async () => {
     await site.sh(`${loseLastWrite}
       for host in ${SECOND} ${LAST}; do ssh $host systemctl start redis-node; done`);
@@ -129,8 +146,28 @@ it('servers.sh install with systemd', { skip: noSite }, async (t) => {
   });
 });
 
-it('Docker does not restart a master that servers.sh has failed to start', { skip: noSite }, async (t) => {
-  const { site } = await stoppedSite(t, COMPOSE);
+it('servers.sh install with Docker Compose', { skip: noSite }, async (t) => {
+  const { data } = COMPOSE;
+  const { site, check } = await stoppedSite(t, COMPOSE);
+
+  await check('starts a master without a snapshot if no node saves', async () => {
+    await site.sh(`ssh ${MASTER} rm ${data}/dump.rdb
+      for host in ${SERVERS.join(' ')}; do
+        ssh $host sed -i /^save/d ${INSTALLED}/redis/redis.conf
+        echo 's,--pidfile /data/redis.pid,& --save "",' | ssh $host sed -i -f - ${INSTALLED}/compose.yaml
+      done
+      ./servers.sh install`);
+  });
+
   await site.sh(`sed -i 's/^TIMEOUT_SECONDS=.*/TIMEOUT_SECONDS=1/' */verify.sh`);
-  await assertNotRetried(site, COMPOSE);
+  await check('leaves a crashed master running whose restart delay outlasts the check', async () => {
+    await site.sh(`ssh ${MASTER} install -o 999 /dev/null ${data}/redis.pid
+      ssh ${MASTER} "sed -i 's,sleep 10,until test -e /data/go; do sleep 0.1; done,' ${INSTALLED}/compose.yaml"`);
+    assert.match(await site.sh(`./servers.sh install ${MASTER}`, 1), /The data node is running/);
+
+    await site.sh(`ssh ${MASTER} touch ${data}/go`);
+    await site.until(`cli -h ${MASTER} get last`, /write/);
+  });
+
+  await t.test('keeps a master stopped that has failed to start', () => assertNotRetried(site, COMPOSE));
 });

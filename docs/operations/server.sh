@@ -98,8 +98,13 @@ control() { # start|stop|restart|disable|is-running redis|sentinel
 
 state_of() { if control is-running "$1"; then echo running; else echo stopped; fi; }
 
-# Docker Compose reports no failed start, and a container counts as running during its restart delay.
-has_container_failed() { $is_node_container_new && sockets=$(ss -Hltn "sport = :$TLS_PORT") && [ -z "$sockets" ]; }
+# Docker Compose reports no failed start, and a container counts as running during its restart delay. A running
+# container that Docker has not had to restart is still in the delay after an earlier crash.
+has_container_failed() {
+  $is_node_container_new && sockets=$(ss -Hltn "sport = :$TLS_PORT") && [ -z "$sockets" ] || return 1
+  container=$(docker compose ps --quiet --status running redis)
+  [ -z "$container" ] || [ "$(docker inspect --format '{{.RestartCount}}' "$container")" != 0 ]
+}
 
 report_failure() {
   [ "$1" != 0 ] && [ "$1" != $OUTDATED ] && [ "$1" != $UNCONFIRMED ] || return 0
@@ -226,10 +231,33 @@ saves_at_stop() {
 
 snapshot_version() { tool stat -c '%i %y' "/$data/$snapshot" </dev/null 2>/dev/null || true; }
 
+# Prints IDENTITY SIZE for each append-only file.
+append_only_sizes() {
+  log=$(configured appendfilename appendonly.aof)
+  in_data "stat -c '%i:%W:%n %s' */*.aof || true" </dev/null 2>/dev/null || true
+  tool stat -c '%i:%W %s' "/$data/$log" </dev/null 2>/dev/null || true
+}
+
+# An append-only file only grows. If it is shorter later, it has lost writes, for example to `redis-check-aof --fix`.
+record_append_only_sizes() {
+  locate_snapshot configured
+  (umask 077 && append_only_sizes >sizes-at-stop) || true
+}
+
+was_truncated() {
+  [ -s sizes-at-stop ] && append_only_sizes |
+    awk 'NR == FNR { size[$1] = $2; next } $2 < size[$1] + 0 { is_shorter = 1 } END { exit !is_shorter }' sizes-at-stop -
+}
+
 # systemd and Docker kill a node that cannot save, and report success. Sets is_saved. Until the next start, the file
 # saved-at-stop identifies the snapshot that has all of the node's writes.
 stop_node() { # COMMAND...
   is_saved=true
+  if [ "$(configured appendonly)" = yes ] && ! saves_at_stop && control is-running redis; then
+    "$@" && record_append_only_sizes
+    return
+  fi
+
   saves_at_stop || { "$@"; return; }
   locate_snapshot current
   previous=$(snapshot_version)
@@ -607,11 +635,15 @@ describe_snapshot() {
       }'
 }
 
+has_save_setting() { grep -q '^save ' redis/redis.conf || { uses_compose && start_of_node | grep -q -e --save; }; }
+
 has_data_file() { tool test -s "/$data/$1" </dev/null 2>/dev/null; } # NAME
 
-# With appendonly, Redis ignores the snapshot. From Redis 7 on, a manifest lists the append-only files.
+# With appendonly, Redis ignores the snapshot. From Redis 7 on, a manifest lists the append-only files. A truncated file
+# counts as missing, because it is unknown how much of the data is left.
 has_data_to_load() {
   [ "$(configured appendonly)" = yes ] || { has_data_file "$snapshot"; return; }
+  ! was_truncated || return 1
   log=$(configured appendfilename appendonly.aof)
   has_data_file "$(configured appenddirname appendonlydir)/$log.manifest" || has_data_file "$log"
 }
@@ -635,7 +667,7 @@ print_status() {
     echo "node-stopped $position"
     echo "stopped-address $(node_address)"
     if [ -s saved-at-stop ] && [ "$(cat saved-at-stop)" = "$(snapshot_version)" ]; then echo saved-at-stop; fi
-    if grep -q '^save ' redis/redis.conf && [ -z "$(configured save)" ]; then echo never-saves; fi
+    if has_save_setting && [ -z "$(configured save)" ]; then echo never-saves; fi
     if starts_as_master; then echo stopped-as-master; fi
     [ "$(setting redis/redis.conf appendonly)" != yes ] || echo append-only
   # The Sentinels discover a node only after it has loaded its data, and do not list one that is not announced.

@@ -235,7 +235,8 @@ protect_replicas() { # HOST PORT
 
   [ -z "$unchecked" ] || has_fact "$1" saved-at-stop || refuse_unchecked "$1" "$unchecked"
   # A host that ssh does not reach may be gone for good, so it holds up only a master that has lost all its data.
-  if has_fact "$1" no-snapshot && ! has_fact "$1" never-saves; then
+  # If a running replica has no data either, the first installation is unfinished.
+  if has_fact "$1" no-snapshot && ! has_fact "$1" never-saves && [ -z "$(servers_with node)" ]; then
     for holder in $SERVERS; do ! lacks_status "$holder" || refuse_unchecked "$1" "$holder"; done
   fi
 }
