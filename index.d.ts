@@ -404,9 +404,9 @@ declare namespace createHelpers {
      */
     waitTimeout?: number | undefined;
     /**
-     * By default, several callers can use `WATCH` on one client, which tries to keep their watched keys
-     * apart. That can still lose an update, so a client for each caller is safer. If this option is false,
-     * `WATCH` belongs to the connection, as in ioredis (docs/compatibility.md). Default: `true`.
+     * By default, several tasks can use `WATCH` on one client, which tries to keep their watched keys apart.
+     * That can still lose an update, so a client for each task is safer. If this option is false, `WATCH`
+     * belongs to the connection, as in ioredis (docs/compatibility.md). Default: `true`.
      */
     sharedWatch?: boolean | undefined;
     /**

@@ -120,7 +120,7 @@ const OWN = {
   sharedWatch: {
     default: true,
     description:
-      'By default, several callers can use `WATCH` on one client, which tries to keep their watched keys apart. That can still lose an update, so a client for each caller is safer. If this option is false, `WATCH` belongs to the connection, [as in ioredis](compatibility.md#watch-on-a-shared-client).'
+      'By default, several tasks can use `WATCH` on one client, which tries to keep their watched keys apart. That can still lose an update, so a client for each task is safer. If this option is false, `WATCH` belongs to the connection, [as in ioredis](compatibility.md#watch-on-a-shared-client).'
   },
   passwordRefreshInterval: {
     implicit: '10 s, or 1 s for a password file',
