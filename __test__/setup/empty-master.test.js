@@ -105,6 +105,10 @@ it('servers.sh install with systemd', { skip: noSite }, async (t) => {
 
     await site.sh(`ssh ${MASTER} 'find ${data} -name "*.aof" | xargs truncate -s -5'`);
     await assertRefused(site, NEWER_DATA);
+
+    // Once the operator has accepted the loss, the shorter file is no reason to refuse.
+    await site.sh(`ssh ${MASTER} 'sh ${INSTALLED}/server.sh restart; systemctl stop redis-node'
+      ./servers.sh install ${MASTER}`);
   });
 
   await check('refuses a crashed master if a running replica cannot be compared', async () => {

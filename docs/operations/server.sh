@@ -192,6 +192,7 @@ wait_for_data() {
     [ "$(date +%s)" -lt $deadline ] || fail "The data node does not have its data after $SYNC_TIMEOUT_SECONDS s. Stop no other server until it does."
     sleep 0.5
   done
+  rm -f sizes-at-stop
 }
 
 # --- the node's files --------------------------------------------------------------------------------------
@@ -239,6 +240,7 @@ append_only_sizes() {
 }
 
 # An append-only file only grows. If it is shorter later, it has lost writes, for example to `redis-check-aof --fix`.
+# That repair follows a failed start, so the file sizes-at-stop stays until a start has succeeded.
 record_append_only_sizes() {
   locate_snapshot configured
   (umask 077 && append_only_sizes >sizes-at-stop) || true
@@ -570,6 +572,7 @@ replication_password() { setting "$1/redis/redis.conf" '\(master\|primary\)auth'
 verify_or_repair() {
   result=0
   master=$(verify) || result=$?
+  [ $result != 0 ] || rm -f sizes-at-stop
   [ -n "$master" ] || exit $result
   [ $result = $MISCONFIGURED ] || [ "$(replication_password .)" != "$(replication_password "$SOURCE")" ] || exit $result
   # shellcheck disable=SC2086 # three words
