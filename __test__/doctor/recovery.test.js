@@ -7,7 +7,8 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const { Deployment, RDB } = require('../recovery/deployment');
+const { Deployment, RDB, end, isLinked, start, waitFor, writesOn } = require('../recovery/deployment');
+const { WAYS } = require('../recovery/operator');
 const { runRound } = require('../recovery/round');
 const { blocksOf, paste } = require('../recovery/shell');
 const { longOnly } = require('../support/long-tests');
@@ -50,6 +51,29 @@ describe('following the advice for a deployment without a master', { concurrency
       assert.equal(result, expected, story);
     });
   }
+
+  it('a master that returns after the recovery does not bring back its old snapshot', async (t) => {
+    const deployment = new Deployment({ appendOnly: false, priorities: [100, 100, 100] });
+    t.after(() => deployment.stop());
+    await deployment.start();
+    const [away] = deployment.hosts;
+    await deployment.write(away.node);
+    await away.node.cli('SAVE');
+    await Promise.all([end(away.node, 'SIGKILL'), end(away.sentinel, 'SIGKILL')]);
+    deployment.hosts.shift();
+
+    await WAYS.page(deployment, '');
+    const chosen = await deployment.healthyMaster();
+    await deployment.write(chosen);
+
+    deployment.hosts.push(away);
+    await Promise.all([start(away.node), start(away.sentinel)]);
+    await waitFor('there are two masters', async () =>
+      (await isLinked(away.node)) || (await isLinked(chosen)) ? undefined : 'neither follows the other'
+    );
+    assert.deepEqual(await writesOn(chosen), ['1', '2']);
+    assert.equal(await deployment.healthyMaster(), chosen);
+  });
 
   it('no block saves after a failed copy, or stops a node after a failed SAVE', async (t) => {
     const deployment = new Deployment({ appendOnly: false, priorities: [100, 100, 100] });

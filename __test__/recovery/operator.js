@@ -88,10 +88,10 @@ async function rank(hosts) {
  * @param {Host} chosen
  */
 async function nameMaster(hosts, chosen) {
-  const [rename, follow] = blocksOf('5.');
+  const [rename, follow, raiseEpoch] = blocksOf('5.');
   const address = addressOf(chosen);
   for (const host of hosts) {
-    const commands = rename.replace('10.0.0.12 6379', address) + (host === chosen ? '' : follow);
+    const commands = rename.replace('10.0.0.12 6379', address) + (host === chosen ? '' : follow) + raiseEpoch;
     assert.equal(await paste(host, commands), `sentinel monitor ${NAME} ${address} 2\n`);
   }
 }
@@ -177,7 +177,7 @@ async function restoreCopy({ hosts, shape }, { host, folder, appendOnly }) {
   await startServers(hosts, host);
   if (!needsSnapshot) return;
 
-  const commands = sectionOf('Choose again').match(/(?<=`)cli [^`]+/g) ?? [];
+  const commands = sectionOf('Use a snapshot').match(/(?<=`)cli [^`]+/g) ?? [];
   assert.equal(await paste(host, commands.join('\n')), 'OK\nOK\n');
 }
 
