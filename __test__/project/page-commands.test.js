@@ -9,6 +9,7 @@ const path = require('node:path');
 const { it } = require('node:test');
 const { scripts } = require('../../package.json');
 const { ROOT } = require('../../scripts/common/root');
+const { FILE: REFERENCE, commandsPage } = require('../../scripts/generate/commands');
 const { textOf } = require('../consumers/docs');
 
 const PAGES = execFileSync('git', ['ls-files', '*.md', ':!docs/THIRD_PARTY.md'], {
@@ -51,4 +52,8 @@ it('every file or folder of the repository that a page names exists', () => {
     named.filter((name) => !exists(name)),
     []
   );
+});
+
+it('docs/commands.md has the help of the commands: run scripts/generate/commands.js after a change', () => {
+  assert.equal(fs.readFileSync(REFERENCE, 'utf8'), commandsPage());
 });

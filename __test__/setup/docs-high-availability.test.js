@@ -136,16 +136,16 @@ async function turnOnTls(site, [first, second]) {
   return apps;
 }
 
-/** The regular tasks of operations.md. With LONG_TESTS, docs-operations.test.js also tries their faults. */
+/** The regular tasks of maintenance.md. With LONG_TESTS, docs-operations.test.js also tries their faults. */
 async function maintain(site) {
-  const task = (heading) => site.sh(blocksOf('operations.md', heading).join('\n'));
+  const task = (heading) => site.sh(blocksOf('maintenance.md', heading).join('\n'));
   const credentials = () => site.sh('cksum < app.env; cksum < 10.0.0.11/redis/tls/redis.crt');
   const before = (await credentials()).split(' ');
   for (const heading of ['Change the passwords', 'Renew']) await task(heading);
   const after = (await credentials()).split(' ');
   assert.ok(before[0] !== after[0] && before[2] !== after[2], 'the passwords and the certificate are new');
 
-  const [backUp, restore] = blocksOf('operations.md', 'Back up');
+  const [backUp, restore] = blocksOf('maintenance.md', 'Back up');
   await site.sh(backUp);
   assert.deepEqual(await site.ask(NEW, ['set', 'after-backup', 'x']), ['OK']);
   await site.sh(restore);
@@ -168,7 +168,7 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
     // The first version of setup wrote fewer files, and did not record the steps in them.
     await site.sh(`rm -r proxy */server.env */prestop.sh; cp -R ~/after-step-1/10.* ~/after-step-1/app.env .
       for server in 10.*; do printf 'ACCOUNT=redis\\nVERSION=7.0\\n' > $server/server.sh; rm $server/server.env; done`);
-    await site.sh(blocksOf('operations.md', 'Update the scripts')[0]);
+    await site.sh(blocksOf('maintenance.md', 'Update the scripts')[0]);
     assert.match(await site.sh('cat app.env'), /ENABLE_JAMBONES_REDIS_TLS=1/);
 
     const master = await site.master();
@@ -187,7 +187,7 @@ describe('docs/high-availability.md, while apps write and count', { concurrency:
       await site.sh(`~/after-step-7/servers.sh install ${others[0]} ${master} ${others[1]}`, 1),
       /:6480(?: is the master)?\. .* replicates in plain text, but .* expects TLS.* setup --update.* after it were not changed/
     );
-    await site.sh(blocksOf('operations.md', 'Replace a lost')[0].replace('10.0.0.12', master));
+    await site.sh(blocksOf('maintenance.md', 'Replace a lost')[0].replace('10.0.0.12', master));
     await site.healthy();
     await site.sh(`${AS_OPERATOR} redis-native failover --dry-run --to ${master}`);
 

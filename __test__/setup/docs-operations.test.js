@@ -5,6 +5,7 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
+const { textOf } = require('../consumers/docs');
 const { checkResource, readYaml } = require('../support/yaml');
 const {
   AS_OPERATOR,
@@ -19,10 +20,10 @@ const {
 } = require('./site');
 
 const FOLDER = path.join(__dirname, '../../docs/operations');
-const page = fs.readFileSync(`${FOLDER}.md`, 'utf8');
 const [SET_UP, CHECK] = blocksOf('operations.md', 'Set it up');
-const [FAILOVER] = blocksOf('operations.md', 'Failover without');
-const block = (heading, index = 0) => blocksOf('operations.md', heading)[index];
+const [LOG_IN] = blocksOf('operations.md', 'Log in with');
+const [FAILOVER] = blocksOf('maintenance.md', 'Failover without');
+const block = (heading, index = 0) => blocksOf('maintenance.md', heading)[index];
 const APP = '. ./app.env';
 const LOGIN = `${AS_OPERATOR} REDISCLI_AUTH=$JAMBONES_REDIS_SENTINEL_PASSWORD CLI_OPTIONS='--user operator --tls --cacert ca.crt';`;
 const CLI = `${LOGIN} redis-cli $CLI_OPTIONS`;
@@ -62,7 +63,28 @@ async function isRefusedAsOutdated(site, copy) {
   return commands[0];
 }
 
-describe('the deployment of docs/operations.md', { concurrency: ONE_PER_CORE }, () => {
+/** Follows the section "Install by hand" of operations.md. */
+async function installByHand(site) {
+  const inCopy = (folder, host, command) => {
+    assert.ok(textOf('docs/operations.md').includes(`\`${command}\``), command);
+    return site.sh(`tar -C ${folder} -cf - . | ssh ${host} 'cd $(mktemp -d); tar -xf -; ${command}'`);
+  };
+  for (const host of SERVERS) await inCopy(host, host, 'sudo sh server.sh install');
+  await inCopy('proxy', '10.0.0.5', 'sudo sh proxy.sh install');
+  await site.sh('rm -f install-pending');
+}
+
+/** Opens a connection that logs in once, with a password of the folder as it is now, and then stays idle. */
+async function idleLogin(site, user, host) {
+  const client = site.spawn(`. ./${user}.env; export REDISCLI_AUTH=$JAMBONES_REDIS_SENTINEL_PASSWORD
+    (echo client setname idle-${user}; cat) | redis-cli --tls --cacert ca.crt -h ${host} --user ${user}`);
+  await client.ready();
+  return client;
+}
+
+describe('the deployment of docs/operations.md and docs/maintenance.md', {
+  concurrency: ONE_PER_CORE
+}, () => {
   it('is set up and patched without a lost write', { skip: noSite }, async (t) => {
     const site = await setUp(t, 'redis-7.0');
     assert.match(
@@ -88,6 +110,8 @@ describe('the deployment of docs/operations.md', { concurrency: ONE_PER_CORE }, 
       await site.healthy();
       await serversWereDeniedNothing(site);
       await site.audit(APP);
+      await site.sh(block('Restart a container'));
+      await site.healthy();
       await site.sh(block('Back up'));
       await site.sh('./servers.sh stop; ./servers.sh install');
       await site.healthy();
@@ -120,6 +144,8 @@ describe('the deployment of docs/operations.md', { concurrency: ONE_PER_CORE }, 
     const proxied = await stopProxyClient();
     await site.assertKept(proxied);
     assert.deepEqual(proxied.failed, ['closed']);
+    await site.sh(block('Start a stopped replica'));
+    await site.until(`${CLI} -h ${master} role`, /^slave .* connected/);
 
     await site.sh(`ssh ${master} 'echo nonsense >> /etc/jambonz-redis/redis/redis.conf'`);
     assert.match(
@@ -216,7 +242,7 @@ describe('the deployment of docs/operations.md', { concurrency: ONE_PER_CORE }, 
     await site.healthy();
     await site.audit(APP);
 
-    await site.sh(block('Log in with').replaceAll('10.0.0.12', '10.0.0.13'));
+    await site.sh(LOG_IN.replaceAll('10.0.0.12', '10.0.0.13'));
     await site.sh(`cli -h 10.0.0.11 config set appendonly yes; cli -h 10.0.0.11 config rewrite
       ${block('Back up')}; redis-cli -p 6390 set after backup; head -c 100 ~/backup.rdb > ~/cut.rdb`);
     assert.match(
@@ -232,6 +258,39 @@ describe('the deployment of docs/operations.md', { concurrency: ONE_PER_CORE }, 
     const variables = await site.sh('cat app.env');
     await site.sh('cp ~/passwords.json .; redis-native move passwords');
     assert.notEqual(await site.sh('cat app.env'), variables);
+  });
+
+  it('is installed and renewed by hand, and ends the sessions of leaked passwords', {
+    skip: noProxy
+  }, async (t) => {
+    const site = await Site.start(t, 'redis-7.0');
+    await site.sh(`${SET_UP.replace(/^\.\/servers\.sh install$/m, '')}\n${LOG_IN.split('\n')[0]}`);
+    await installByHand(site);
+    const leaked = [await idleLogin(site, 'app', SERVERS[0]), await idleLogin(site, 'operator', SERVERS[0])];
+    const sessions = async () => (await site.sh(`cli -h ${SERVERS[0]} client list`)).match(/idle-\w+/g);
+
+    await site.sh('cp app.env ~/old.env; redis-native move passwords');
+    await installByHand(site);
+    await site.sh('redis-native setup --renew; redis-native setup --update');
+    await installByHand(site);
+    for (const host of SERVERS) {
+      const served = `openssl s_client -connect ${host}:6379 </dev/null 2>/dev/null | openssl x509`;
+      await site.sh(`${served} | cmp - ${host}/redis/tls/redis.crt`);
+    }
+
+    const [closeAndFinish, restart] = blocksOf('maintenance.md', 'After a leak');
+    assert.match(await site.sh(block('Change the passwords', 1), 2), /logged in with the old password/);
+    assert.match(await site.sh(closeAndFinish), /The old passwords no longer work/);
+    assert.match(await site.sh('set -a; . ~/old.env; redis-native doctor', 2), /WRONGPASS/);
+    assert.deepEqual(await sessions(), ['idle-operator']);
+
+    await site.app(OURS, APP);
+    await site.sh(restart);
+    assert.equal(await sessions(), null);
+    await site.healthy();
+    await site.audit(APP);
+    assert.equal(await site.sh('redis-cli -p 6390 set through proxy'), 'OK');
+    await Promise.all(leaked.map((client) => client.end()));
   });
 
   it('reloads the proxy only if a file that HAProxy reads has changed', { skip: noProxy }, async (t) => {
@@ -324,6 +383,7 @@ describe('the deployment of docs/operations.md', { concurrency: ONE_PER_CORE }, 
 });
 
 describe('the snippets for Kubernetes', () => {
+  const page = textOf('docs/kubernetes.md');
   const snippets = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text]) => text);
   /** @param {object} spec the pod's spec */
   const podOf = (spec) => ({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'redis-0' }, spec });
