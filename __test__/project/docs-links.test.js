@@ -70,16 +70,69 @@ describe('links in Markdown files', () => {
   }
 });
 
+/** The headings that messages and files of released builds link to, by page. Those builds stay in use. */
+const RELEASED_LINKS = {
+  'MIGRATION.md': ['upgrade-jambonz'],
+  'SECURITY.md': ['tls'],
+  'docs/api.md': ['stats'],
+  'docs/compatibility.md': ['blocking-commands', 'watch-on-a-shared-client'],
+  'docs/configuration.md': ['short-lived-tokens'],
+  'docs/helpers.md': ['counters'],
+  'docs/high-availability.md': ['clients-without-sentinel-support', 'the-way-back', 'what-you-need'],
+  'docs/monitoring/README.md': [
+    'rediscertificateexpires',
+    'rediscommandsfail',
+    'rediscommandswait',
+    'redisfailover',
+    'redismanycommandsfail',
+    'redisoutcomeunknown',
+    'redissentinelunreachable',
+    'redisslow',
+    'redisunreachable',
+    'rediswritespossiblylost'
+  ],
+  'docs/operations.md': [
+    'failover-without-a-lost-write',
+    'log-in-with-redis-cli',
+    'lost-writes',
+    'remove-a-servers-installation',
+    'renew-certificates',
+    'users',
+    'who-may-do-what'
+  ],
+  'docs/production.md': [
+    'a-password-for-the-nodes',
+    'a-password-for-the-sentinels',
+    'an-outage-of-more-than-60-seconds',
+    'how-long-commands-wait',
+    'if-the-master-crashes',
+    'keep-the-sbcs-running'
+  ],
+  'docs/rare-cases.md': [
+    'the-master-changes-without-sentinels',
+    'the-name-server-drops-ipv6-queries',
+    'the-server-stops-replying'
+  ],
+  'docs/recovery.md': ['2-save-and-copy-the-data'],
+  'docs/reliability.md': [
+    'a-silent-server',
+    'retries-after-a-lost-connection',
+    'waiting-for-replicas',
+    'writes-in-a-failover'
+  ]
+};
+
 it('the headings that messages of released builds link to exist', () => {
-  const links = [
-    'MIGRATION.md#upgrade-jambonz',
-    'docs/operations.md#who-may-do-what',
-    'docs/production.md#a-password-for-the-nodes',
-    'docs/production.md#a-password-for-the-sentinels',
-    'docs/production.md#an-outage-of-more-than-60-seconds',
-    'docs/production.md#if-the-master-crashes',
-    'docs/reliability.md#a-silent-server'
-  ];
+  const links = Object.entries(RELEASED_LINKS).flatMap(([page, anchors]) =>
+    anchors.map((anchor) => `${page}#${anchor}`)
+  );
   const readme = path.join(ROOT, 'README.md');
   assert.deepEqual(links.map((link) => problem(readme, link)).filter(Boolean), []);
+});
+
+it('operations.md leads to the topics for which released builds link to it without a heading', () => {
+  const links = linksOf(path.join(ROOT, 'docs/operations.md'));
+  // The complete ACL rules, and the requirements for certificates.
+  const topics = ['operations/redis.conf', 'operations/sentinel.conf', 'troubleshooting.md#err_redis_tls'];
+  for (const topic of topics) assert.ok(links.includes(topic), topic);
 });
