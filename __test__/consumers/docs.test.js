@@ -3,6 +3,8 @@
 // Runs the commands of the pages unchanged. cases/docs.js runs those that compile or need a network.
 
 const assert = require('node:assert/strict');
+const { spawn } = require('node:child_process');
+const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
@@ -10,8 +12,9 @@ const { binaryName } = require('../../lib/connection/native/find-native');
 const { host } = require('../../lib/connection/native/host');
 const { ROOT } = require('../../scripts/common/root');
 const { packPlatform, packRoot } = require('../../scripts/pack');
-const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { redisFor, sentinelsFor } = require('../support/fixtures');
 const { noTerminal, shellInTerminal } = require('../support/in-terminal');
 const { runList } = require('../support/run-list');
 const SLOW_CASES = require('./cases/docs');
@@ -36,8 +39,12 @@ exec setpriv --reuid=1000 --regid=1000 --clear-groups "$@"
 `;
 const AS_USER = ['unshare', '--mount', 'sh', '-ec', READ_ONLY, 'sh'];
 
+/** Prints the reply to its first write, and keeps running. */
+const RUNNING_APP = `require('${HELPERS}')({}).addKey('key', 'value').then(console.log);`;
+
 /** Commands of the pages that this file runs. */
 const BLOCKS = {
+  doctorFirst: commandsWith('MIGRATION.md', 'doctor --pid'),
   swap: commandsWith('MIGRATION.md', 'node_modules/.bin/redis-native swap\n'),
   doctor: commandsWith('MIGRATION.md', 'node_modules/.bin/redis-native doctor'),
   undo: commandsWith('MIGRATION.md', 'swap --undo'),
@@ -130,8 +137,13 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
     return app;
   }
 
-  /** Runs commands in a terminal, and confirms their questions. @param {string} app @param {string} commands */
-  function type(app, commands) {
+  /**
+   * Runs commands in a terminal, and confirms their questions.
+   * @param {string} app
+   * @param {string} commands
+   * @param {Record<string, string>} [variables]
+   */
+  function type(app, commands, variables) {
     markAsRun(commands);
     const { host: address, port } = redis;
     const env = {
@@ -140,7 +152,8 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
       npm_config_yes: 'true',
       TARBALL: tarball,
       JAMBONES_REDIS_HOST: address,
-      JAMBONES_REDIS_PORT: String(port)
+      JAMBONES_REDIS_PORT: String(port),
+      ...variables
     };
     return shellInTerminal(`set -e\n${commands}`, { cwd: app, env, type: 'y\r', after: QUESTION });
   }
@@ -151,6 +164,51 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
     const args = ['everyday.js', name, redis.host, String(redis.port)];
     assert.match(await run(app, [...runner, process.execPath, ...args]), /^works$/m);
   }
+
+  /**
+   * Starts an app with the real realtimedb-helpers, and runs the doctor command that precedes the swap.
+   * @param {import('node:test').TestContext} t
+   * @param {string} name
+   * @param {Record<string, string>} env of the app
+   * @returns {Promise<string>} the report, without line breaks
+   */
+  async function examineUnswapped(t, name, env) {
+    const app = makeApp(name, BLOCKS.doctorFirst.includes('$TARBALL') ? empty : published);
+    write(app, 'app.js', RUNNING_APP);
+    fs.mkdirSync(path.join(app, 'node_modules/@jambonz'), { recursive: true });
+    fs.symlinkSync(path.dirname(require.resolve(HELPERS)), path.join(app, 'node_modules', HELPERS));
+
+    const child = spawn(process.execPath, ['app.js'], { cwd: app, env });
+    adopt(child);
+    t.after(() => child.kill());
+    assert.equal(String((await once(child.stdout, 'data'))[0]), 'OK\n');
+
+    const files = () => run(app, ['sh', '-c', 'find . && cat package.json']);
+    const before = await files();
+    const { text } = await type(app, BLOCKS.doctorFirst, { PID: String(child.pid), NO_COLOR: '1' });
+    assert.equal(await files(), before);
+    return text.replaceAll(/\s+/g, ' ');
+  }
+
+  itRuns('tell an unswapped app to unset the TLS variable', [BLOCKS.doctorFirst], async (t) => {
+    const { env } = await sentinelsFor(t, { replicas: 0, sentinels: 1, quorum: 1 });
+    const withTls = await examineUnswapped(t, 'unswapped-tls', { ...env, ENABLE_JAMBONES_REDIS_TLS: '1' });
+    assert.match(withTls, /Do not swap the app yet\. First unset ENABLE_JAMBONES_REDIS_TLS/);
+
+    const plain = await examineUnswapped(t, 'unswapped-plain', env);
+    assert.match(plain, /the app runs @jambonz\/realtimedb-helpers, not this package -> Swap the app/);
+  });
+
+  it('tell an unswapped app which commands its ACL denies', LONG, async (t) => {
+    const server = await redisFor(t);
+    await server.cli('ACL', 'SETUSER', 'default', '-zpopmin');
+    const env = { JAMBONES_REDIS_HOST: server.host, JAMBONES_REDIS_PORT: String(server.port) };
+    const denied = /does not work with this Redis.* denies .*:\s+ZPOPMIN/s;
+    assert.match(await examineUnswapped(t, 'unswapped-acl', env), denied);
+
+    const withoutPid = BLOCKS.doctorFirst.replace(' --pid "$PID"', '');
+    assert.match((await type(path.join(home, 'unswapped-acl'), withoutPid, env)).text, denied);
+  });
 
   itRuns(
     'swap a jambonz app, run doctor, and undo the swap',

@@ -10,29 +10,29 @@ const USAGE = `usage: node scripts/release/announce-npm.js
 
 const NOTICE = 'not on npm yet';
 const NOTICE_START = `^\\*\\*This package is ${NOTICE}`;
-/** @type {Record<string, RegExp>} */
-const TARBALL_STEPS = {
-  // The rest of the section.
-  'README.md': new RegExp(`${NOTICE_START}.*?(?=^## )`, 'ms'),
-  // The paragraph with the notice, the commands below it, and the paragraph that explains their output.
-  'MIGRATION.md': new RegExp(`${NOTICE_START}.*?^\`{3}\n.*?^\`{3}\n\n.*?\n\n`, 'ms')
-};
 
 /** @param {string} commands */
 const block = (commands) => `\`\`\`\n${commands}\n\`\`\``;
-const SWAP = block('npx @jambonz/redis-native swap\nnpm install');
+const SWAP = 'npx @jambonz/redis-native swap\nnpm install';
 
-/** The paragraphs that replace those steps on each page. */
-const NPM_STEPS = {
-  'README.md': [
-    "You need Node.js 20 or newer. **In an existing jambonz app,** [swap the dependency](MIGRATION.md). The app's unchanged code then loads this package under the old name.",
-    SWAP,
-    '**In any other app,** install the package under its own name:',
-    block('npm install @jambonz/redis-native')
-  ],
+const README_STEPS = [
+  "You need Node.js 20 or newer. **In an existing jambonz app,** [swap the dependency](MIGRATION.md). The app's unchanged code then loads this package under the old name.",
+  block(SWAP),
+  '**In any other app,** install the package under its own name:',
+  block('npm install @jambonz/redis-native')
+].join('\n\n');
+
+/** @type {Record<string, Array<[tarball: RegExp, npm: string]>>} the replacements on each page */
+const REPLACEMENTS = {
+  // The rest of the section.
+  'README.md': [[new RegExp(`${NOTICE_START}.*?(?=^## )`, 'ms'), `${README_STEPS}\n\n`]],
   'MIGRATION.md': [
-    "Run this in the app's folder. To install a version that is not on npm, [build a tarball](docs/installation.md) instead.",
-    SWAP
+    [
+      new RegExp(`${NOTICE_START}.*?(?=\n\n)`, 'ms'),
+      'To install a version that is not on npm, [build a tarball](docs/installation.md).'
+    ],
+    [/^npx --yes "file:\$TARBALL" swap .*$/m, SWAP],
+    [/^npx --yes "file:\$TARBALL"/gm, 'npx @jambonz/redis-native']
   ]
 };
 
@@ -40,15 +40,14 @@ const NPM_STEPS = {
 const read = (page) => fs.readFileSync(path.join(ROOT, page), 'utf8');
 
 /** @returns {string[]} the pages that still say that the package is not on npm */
-const pagesWithNotice = () => Object.keys(NPM_STEPS).filter((page) => read(page).includes(NOTICE));
+const pagesWithNotice = () => Object.keys(REPLACEMENTS).filter((page) => read(page).includes(NOTICE));
 
 if (require.main === module) {
   readArguments(USAGE, {});
-  for (const [page, paragraphs] of Object.entries(NPM_STEPS))
-    fs.writeFileSync(
-      path.join(ROOT, page),
-      read(page).replace(TARBALL_STEPS[page], `${paragraphs.join('\n\n')}\n\n`)
-    );
+  for (const [page, replacements] of Object.entries(REPLACEMENTS)) {
+    const text = replacements.reduce((old, [tarball, npm]) => old.replace(tarball, npm), read(page));
+    fs.writeFileSync(path.join(ROOT, page), text);
+  }
 }
 
 module.exports = { NOTICE, pagesWithNotice };
