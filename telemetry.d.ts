@@ -16,10 +16,10 @@ export interface TelemetryOptions {
   /** If this is true, which is the default, `db.client.operation.duration` and other metrics are recorded. */
   metrics?: boolean;
   /**
-   * Decides where the former attributes are used. With those, `server.address` and `server.port` name the
-   * node to which the client is connected, and `db.system.name` is `redis` even for a Valkey server. By
-   * default, metrics have the former attributes and spans do not. With `true`, both have them. With `false`,
-   * neither has them.
+   * Pass `false`, so that spans and metrics follow OpenTelemetry's conventions. The other values are for
+   * dashboards that select nodes by `server.address`. With `true`, `server.address` and `server.port` name
+   * the connected node instead of the configured address, and `db.system.name` is `redis` even for Valkey.
+   * Without this option, that applies to the metrics, but not to the spans.
    */
   formerAttributes?: boolean;
 }

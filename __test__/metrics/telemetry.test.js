@@ -10,12 +10,13 @@ const path = require('node:path');
 const { after, afterEach, before, beforeEach, describe, it } = require('node:test');
 const { promisify } = require('node:util');
 const IoRedis = require('ioredis');
-const { ROOT_CONTEXT, SpanKind, SpanStatusCode, context, trace } = require('@opentelemetry/api');
+const { ROOT_CONTEXT, SpanKind, SpanStatusCode, context, metrics, trace } = require('@opentelemetry/api');
 const { Redis } = require('../..');
 const { instrument } = require('../../lib/telemetry');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { textOf } = require('../consumers/docs');
 const { clientFor, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
@@ -174,6 +175,23 @@ describe('the OpenTelemetry instrumentation', () => {
     };
     for (const one of [meter.recorded[0], former.spans[0]])
       assert.deepEqual(one.attributes, { ...attributes, ...asBefore });
+  });
+
+  it('records metrics with the documented address, in the first example of docs/observability.md', async (t) => {
+    const deployment = await sentinelsFor(t, { replicas: 0, sentinels: 1, quorum: 1 });
+    const globalMeter = recordingMeter();
+    metrics.setGlobalMeterProvider(globalMeter);
+    t.after(() => metrics.disable());
+    const [, code] = /^```js\n(.+?)^```/ms.exec(textOf('docs/observability.md'));
+    t.after(new Function('require', `${code}\nreturn stop;`)(require));
+
+    await clientFor(t, deployment).client.get('telemetry:none');
+    const [{ attributes }] = globalMeter.recorded;
+    const [{ host, port }] = deployment.sentinels;
+    assert.deepEqual(
+      [attributes['server.address'], attributes['server.port'], attributes['db.system.name']],
+      [`${host}:${port}/${deployment.name}`, undefined, flavour]
+    );
   });
 
   it('reports errors with the attributes of the conventions', async () => {
