@@ -17,13 +17,14 @@ import type { ConnectionOptions } from 'node:tls';
  * @param opts The options of the client, or a URL. If this is `undefined`, `null` or `{}`, the options come
  *   from environment variables such as `JAMBONES_REDIS_HOST`. Otherwise those variables are ignored.
  * @param logger A pino logger, or an object with any of the methods `debug`, `info` and `error`.
- * @param ignored This argument has no effect.
+ * @param tracer The helpers create no spans with it. An object with a method `startSpan` identifies jambonz's
+ *   feature server, whose people on hold stay in their queue if Redis answers late (docs/helpers.md).
  * @throws ConfigurationError if a required setting is missing or a value is rejected.
  */
 declare function createHelpers(
   opts?: createHelpers.ClientOptions | string | null,
   logger?: createHelpers.Logger | null,
-  ignored?: unknown
+  tracer?: unknown
 ): createHelpers.Helpers;
 
 declare namespace createHelpers {
@@ -322,16 +323,14 @@ declare namespace createHelpers {
     url?: Unchecked;
     /**
      * The time after which a command that has not finished fails. If you do not set this option, the time
-     * depends on what the command waits for (docs/production.md). Blocking commands and scans can take longer
-     * than the deadline. Range: 1 to 2^31.
+     * depends on the fault (docs/production.md). Blocking commands and scans can take longer than the
+     * deadline, and so can any command if `answerDeadline` is higher. Range: 1 to 2^31.
      */
     commandDeadline?: number | undefined;
     /**
-     * How long a command waits for the reply of a connected server. Use it to give a paused or busy server
-     * more time than `commandDeadline` allows. If it is lower than `commandDeadline`, the client uses
-     * `commandDeadline` instead. If you set this option without `commandDeadline`, it also limits how long a
-     * command waits for a connection, and the client raises a value below 15 seconds to 15 seconds. Range: 1
-     * to 2^31. Default: `commandDeadline`, or else 10 minutes (20 minutes for the helper functions).
+     * How long a command waits in an outage, for a connection or for a reply. If you also set
+     * `commandDeadline`, this option only lengthens the wait for the reply of a connected server. The table
+     * of settings (docs/production.md) says which deadline applies. Range: 1 to 2^31.
      */
     answerDeadline?: number | undefined;
     /**
@@ -352,13 +351,15 @@ declare namespace createHelpers {
     /**
      * While the Sentinels promote a replica, the client holds writes back. This option limits how long it
      * holds them for each step of the promotion. If a step takes longer, the client sends the writes to the
-     * old master. Range: 0 to 60000. Default: `3000`.
+     * old master. The option also limits the wait after a master has returned during an election
+     * (docs/rare-cases.md), and 0 turns that wait off. Range: 0 to 60000. Default: `3000`.
      */
     holdLimit?: number | undefined;
     /**
      * The time between the client's checks of its server. Without Sentinels, it checks an idle connection
-     * only if you set this. Idle clients share their checks, so a server's short `timeout` can still
-     * disconnect them. Range: 20 to 600000. Default: 500 with Sentinels, otherwise none.
+     * only if you set this. If a process has several idle clients of one server, some of them check it only
+     * every 20 seconds. So if you give Redis a `timeout` for idle connections, make it 30 seconds or more, or
+     * these clients keep reconnecting. Range: 20 to 600000. Default: 500 with Sentinels, otherwise none.
      */
     heartbeatInterval?: number | undefined;
     /**
@@ -525,8 +526,7 @@ declare namespace createHelpers {
     /**
      * If this is a number N, the waiting commands fail with `MaxRetriesPerRequestError` each time that the
      * connection has failed N + 1 times in a row. Losing an established connection counts as one failure. If
-     * this is `null` or `false`, commands wait for days (docs/production.md) for a connection and for a
-     * reply. The queue limits, and any deadlines that you set, still apply. A second connection, which the
+     * this is `null` or `false`, commands wait for days (docs/production.md). A second connection, which the
      * client opens beside a blocking command (docs/compatibility.md), reconnects with the default delays,
      * whatever `retryStrategy` returns. So if your delays are longer, its commands reach this limit sooner.
      * Default: no limit (20 in ioredis).
@@ -548,11 +548,10 @@ declare namespace createHelpers {
     autoResubscribe?: boolean | undefined;
     /**
      * Makes a blocking pop or read, such as `BLPOP` or `XREAD BLOCK`, resolve to `null` if the server does
-     * not reply in time. If the command has the timeout 0, which means that it would wait forever, it
-     * resolves to `null` at most `blockingTimeout` after the call. The same limit applies to a command that
-     * is called while the client has no connection. Any other command resolves to `null` after its own
-     * timeout plus `blockingTimeoutGrace`. If you do not set this option, a command whose timeout is not 0
-     * fails with an error if it has no reply after its own timeout plus the command deadline.
+     * not reply in time. The limit is the command's own timeout plus `blockingTimeoutGrace`. If its own
+     * timeout is 0, or if you call it while the client has no connection, the limit is the value of this
+     * option instead. Without this option, a blocking command that gets no reply fails at its deadline
+     * (docs/production.md). Commands that do not block are not affected.
      */
     blockingTimeout?: number | undefined;
     /**
@@ -595,16 +594,15 @@ declare namespace createHelpers {
     name?: string | undefined;
     /**
      * With `'slave'`, the client reads from a replica instead of the master. If no replica is healthy when
-     * the client connects, it reads from the master until one is. If its replica hangs, the client moves to
-     * another healthy replica, and retries its reads there. If there is none, or if that replica does not
-     * reply to them either, the client waits. It does not move to the master then, because a slow read looks
-     * like a hang, and would stall the master too. The values `'replica'` and `'slave-master'` mean the same.
-     * Default: `master`.
+     * the client connects, it reads from the master until one is. If its replica becomes unreachable, the
+     * client moves to another healthy replica, or else to the master. If its replica hangs
+     * (docs/rare-cases.md), it moves only to another replica. The values `'replica'` and `'slave-master'`
+     * mean the same. Default: `master`.
      */
     role?: 'master' | 'replica' | 'slave' | 'slave-master' | undefined;
     /**
-     * The ACL user for the Sentinels. Without `sentinelPassword`, it applies only where the default user is
-     * denied.
+     * The ACL user with which the client logs in to the Sentinels. If you set no `sentinelPassword`, the
+     * client first tries without a login, and uses this user only if the Sentinel refuses to name the master.
      */
     sentinelUsername?: string | undefined;
     /** The password for the Sentinels. Like `password`, it is a string or a function. */
@@ -1259,9 +1257,9 @@ declare namespace createHelpers {
     /**
      * Waits until the pending commands have finished, and then closes the client like `disconnect()`. The
      * client stops waiting early if the connection is lost, if the command deadline is reached, or if the
-     * commands make no progress for two to four seconds. If commands are pending and the client has not
-     * connected yet, it also waits for the result of its first connection attempt. A second call of `quit()`
-     * rejects.
+     * commands make no progress for two to four seconds. The promise then still resolves, and the pending
+     * commands fail. If commands are pending and the client has not connected yet, it also waits for the
+     * result of its first connection attempt. A second call of `quit()` rejects.
      */
     quit(callback?: Callback<'OK'>): Promise<'OK'>;
     /**

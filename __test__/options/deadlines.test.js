@@ -20,27 +20,39 @@ const tablesWith = (options) => Object.values(CLIENTS).map((create) => deadlines
 
 describe('the table of deadlines', () => {
   it('is the one in production.md', () => {
-    const states = {
-      noSentinel: 'No Sentinel answers',
-      silent: 'Redis or DNS is silent',
-      rejected: 'Connecting fails otherwise',
-      connected: 'The client is connected, but gets no reply',
-      refused: 'Redis [refuses a command]',
-      awaited: 'Redis refuses a write, and a read'
-    };
     const rows = read('docs/production.md').split('\n');
-    const cellsOf = (state) => rows.find((row) => row.startsWith(`| ${states[state]}`)).split(/ ?\| ?/);
+    const timesOf = (fault) => {
+      const row = rows.find((line) => line.startsWith(`| ${fault}`));
+      return row.split(' | ').slice(1, 3);
+    };
     const inWords = (ms) => {
       if (ms >= 86_400_000) return `${Math.floor(ms / 86_400_000)} days`;
       return ms > 60_000 ? `${ms / 60_000} minutes` : `${ms / 1000} s`;
     };
 
-    const [, maxWait] = /const MAX_WAIT_MS: Millis = ([\d_]+)/.exec(read('src/dispatcher/refused.rs'));
-    const awaited = Number(maxWait.replaceAll('_', ''));
+    const tables = tablesWith();
+    for (const [fault, state] of [
+      ['The master has crashed, and the Sentinels answer', 'rejected'],
+      ['A single Redis has crashed', 'rejected'],
+      ['The host name does not exist', 'rejected'],
+      ['The host is off', 'silent'],
+      ['The name server does not reply', 'silent'],
+      ['Redis hangs while the client is connected', 'connected'],
+      ['The client has no master, and no Sentinel answers', 'noSentinel'],
+      ['Redis [refuses the command]', 'refused']
+    ]) {
+      const expected = tables.map((table) => inWords(table[state]));
+      assert.deepEqual(timesOf(fault), expected, fault);
+    }
 
-    for (const [column, table] of tablesWith().entries())
-      for (const [state, ms] of Object.entries({ ...table, awaited }))
-        assert.equal(cellsOf(state)[2 + column], inWords(ms));
+    for (const [fault, file, name] of [
+      ['Redis refuses a write, and', 'refused.rs', 'MAX_WAIT_MS'],
+      ['A new master [has no replicas yet]', 'first_replicas.rs', 'MAX_HOLD_MS']
+    ]) {
+      const [, ms] = new RegExp(`const ${name}: Millis = ([\\d_]+)`).exec(read(`src/dispatcher/${file}`));
+      const expected = inWords(Number(ms.replaceAll('_', '')));
+      assert.deepEqual(timesOf(fault), [expected, expected], fault);
+    }
   });
 
   it('is the one that the Rust tests use', () => {

@@ -27,14 +27,13 @@ const OWN = {
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_COMMAND_DEADLINE',
     description:
-      'The time after which a command that has not finished fails. If you do not set this option, the time [depends on what the command waits for](production.md#how-long-commands-wait). Blocking commands and scans can take longer than the deadline.'
+      'The time after which a command that has not finished fails. If you do not set this option, the time [depends on the fault](production.md#how-long-commands-wait). Blocking commands and scans can take longer than the deadline, and so can any command if `answerDeadline` is higher.'
   },
   answerDeadline: {
-    implicit: '`commandDeadline`, or else 10 minutes (20 minutes for the helper functions)',
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_ANSWER_DEADLINE',
     description:
-      'How long a command waits for the reply of a connected server. Use it to give a paused or busy server more time than `commandDeadline` allows. If it is lower than `commandDeadline`, the client uses `commandDeadline` instead. If you set this option without `commandDeadline`, it also limits how long a command waits for a connection, and the client raises a value below 15 seconds to 15 seconds.'
+      'How long a command waits in an outage, for a connection or for a reply. If you also set `commandDeadline`, this option only lengthens the wait for the reply of a connected server. [The table of settings](production.md#an-outage-of-more-than-60-seconds) says which deadline applies.'
   },
   retry: {
     type: 'Retry',
@@ -55,14 +54,14 @@ const OWN = {
     range: [0, 60_000],
     variable: 'JAMBONES_REDIS_HOLD_LIMIT',
     description:
-      'While the Sentinels promote a replica, the client holds writes back. This option limits how long it holds them for each step of the promotion. If a step takes longer, the client sends the writes to the old master.'
+      'While the Sentinels promote a replica, the client holds writes back. This option limits how long it holds them for each step of the promotion. If a step takes longer, the client sends the writes to the old master. The option also limits the wait after [a master has returned during an election](rare-cases.md#the-master-returns-during-an-election), and 0 turns that wait off.'
   },
   heartbeatInterval: {
     implicit: '500 with Sentinels, otherwise none',
     range: [20, 600_000],
     variable: 'JAMBONES_REDIS_HEARTBEAT_INTERVAL',
     description:
-      "The time between the client's checks of its server. Without Sentinels, it checks an idle connection only if you set this. Idle clients share their checks, so a server's short `timeout` can still disconnect them."
+      "The time between the client's checks of its server. Without Sentinels, it checks an idle connection only if you set this. If a process has several idle clients of one server, some of them check it only every 20 seconds. So if you give Redis a `timeout` for idle connections, make it 30 seconds or more, or these clients keep reconnecting."
   },
   suspectAfter: {
     default: 1000,
@@ -257,7 +256,7 @@ const SUPPORTED = {
     type: 'number | null',
     implicit: 'no limit (20 in ioredis)',
     description:
-      'If this is a number N, the waiting commands fail with `MaxRetriesPerRequestError` each time that the connection has failed N + 1 times in a row. Losing an established connection counts as one failure. If this is `null` or `false`, commands [wait for days](production.md#an-outage-of-more-than-60-seconds) for a connection and for a reply. The queue limits, and any deadlines that you set, still apply. A second connection, which the client opens [beside a blocking command](compatibility.md#blocking-commands), reconnects with the default delays, whatever `retryStrategy` returns. So if your delays are longer, its commands reach this limit sooner.'
+      'If this is a number N, the waiting commands fail with `MaxRetriesPerRequestError` each time that the connection has failed N + 1 times in a row. Losing an established connection counts as one failure. If this is `null` or `false`, commands [wait for days](production.md#an-outage-of-more-than-60-seconds). A second connection, which the client opens [beside a blocking command](compatibility.md#blocking-commands), reconnects with the default delays, whatever `retryStrategy` returns. So if your delays are longer, its commands reach this limit sooner.'
   },
   reconnectOnError: {
     type: '((error: ReplyError) => boolean | 0 | 1 | 2) | null',
@@ -275,7 +274,7 @@ const SUPPORTED = {
   blockingTimeout: {
     type: 'number',
     description:
-      'Makes a blocking pop or read, such as `BLPOP` or `XREAD BLOCK`, resolve to `null` if the server does not reply in time. If the command has the timeout 0, which means that it would wait forever, it resolves to `null` at most `blockingTimeout` after the call. The same limit applies to a command that is called while the client has no connection. Any other command resolves to `null` after its own timeout plus `blockingTimeoutGrace`. If you do not set this option, a command whose timeout is not 0 fails with an error if it has no reply after its own timeout plus the command deadline.'
+      "Makes a blocking pop or read, such as `BLPOP` or `XREAD BLOCK`, resolve to `null` if the server does not reply in time. The limit is the command's own timeout plus `blockingTimeoutGrace`. If its own timeout is 0, or if you call it while the client has no connection, the limit is the value of this option instead. Without this option, a blocking command that gets no reply [fails at its deadline](production.md#how-long-commands-wait). Commands that do not block are not affected."
   },
   blockingTimeoutGrace: {
     type: 'number',
@@ -323,12 +322,12 @@ const SUPPORTED = {
     type: "'master' | 'replica' | 'slave' | 'slave-master'",
     default: 'master',
     description:
-      "With `'slave'`, the client reads from a replica instead of the master. If no replica is healthy when the client connects, it reads from the master until one is. If its replica hangs, the client moves to another healthy replica, and retries its reads there. If there is none, or if that replica does not reply to them either, the client waits. It does not move to the master then, because a slow read looks like a hang, and would stall the master too. The values `'replica'` and `'slave-master'` mean the same."
+      "With `'slave'`, the client reads from a replica instead of the master. If no replica is healthy when the client connects, it reads from the master until one is. If its replica becomes unreachable, the client moves to another healthy replica, or else to the master. If its replica [hangs](rare-cases.md#a-client-reads-from-a-replica-that-hangs), it moves only to another replica. The values `'replica'` and `'slave-master'` mean the same."
   },
   sentinelUsername: {
     type: 'string',
     description:
-      'The ACL user for the Sentinels. Without `sentinelPassword`, it applies only where the default user is denied.'
+      'The ACL user with which the client logs in to the Sentinels. If you set no `sentinelPassword`, the client first tries without a login, and uses this user only if the Sentinel refuses to name the master.'
   },
   sentinelPassword: {
     type: 'Unchecked',
