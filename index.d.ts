@@ -485,8 +485,7 @@ declare namespace createHelpers {
     /**
      * This sets `suspectAfter`. Without Sentinels, the client also leaves a server that has been silent for
      * this long (docs/rare-cases.md), once another server answers as a master at the same address. Silence
-     * alone does not close a connection. A client that only waits in a blocking command also needs
-     * `blockingTimeout`.
+     * alone does not close a connection.
      */
     socketTimeout?: number | undefined;
     /**

@@ -218,7 +218,7 @@ const SUPPORTED = {
   socketTimeout: {
     type: 'number',
     description:
-      'This sets `suspectAfter`. Without Sentinels, the client also [leaves a server that has been silent for this long](rare-cases.md#the-master-changes-without-sentinels), once another server answers as a master at the same address. Silence alone does not close a connection. A client that only waits in a blocking command also needs `blockingTimeout`.'
+      'This sets `suspectAfter`. Without Sentinels, the client also [leaves a server that has been silent for this long](rare-cases.md#the-master-changes-without-sentinels), once another server answers as a master at the same address. Silence alone does not close a connection.'
   },
   commandTimeout: {
     type: 'number',
