@@ -5,9 +5,13 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const { callLifetimes, optionsFromEnvironment: options } = require('../../lib/options/environment');
+const {
+  callLifetimes,
+  optionsFromEnvironment: options,
+  queuePutBack
+} = require('../../lib/options/environment');
 const { refuses } = require('../support/refuses');
-const { VARIABLES } = require('../../lib/helpers/diagnostics/variables');
+const { VARIABLES, unknownVariables } = require('../../lib/helpers/diagnostics/variables');
 
 const SENTINEL_MODE = { JAMBONES_REDIS_SENTINELS: 's1', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'jambonz' };
 
@@ -129,6 +133,24 @@ describe('Sentinels', () => {
       `has the entry "${entry}". Expected a port from 1 to 65535. Set it to the port that Sentinel listens on.`
     );
   }
+});
+
+describe('the variable that puts people back into their queue', () => {
+  const NAME = 'JAMBONES_REDIS_QUEUE_PUT_BACK';
+  const read = (value) => queuePutBack({ [NAME]: value });
+
+  it('decides nothing if it is unset or empty', () => {
+    for (const value of [undefined, '', ' ', '""']) assert.equal(read(value), undefined, value);
+  });
+  it('is off for a word that means no, and on for any other, as the switch for TLS is', () => {
+    for (const value of ['false', '0', 'No', 'OFF']) assert.equal(read(value), false, value);
+    for (const value of ['true', '1', 'yes', 'on', 'maybe']) assert.equal(read(value), true, value);
+  });
+  it('is known, and is suggested for a misspelled name', () => {
+    assert.deepEqual(unknownVariables({ [NAME]: '1', JAMBONES_REDIS_QUEUE_PUTBACK: '1' }), [
+      { variable: 'JAMBONES_REDIS_QUEUE_PUTBACK', meant: NAME }
+    ]);
+  });
 });
 
 describe('call lifetimes', () => {

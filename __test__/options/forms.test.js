@@ -10,7 +10,7 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const { Redis } = require('../..');
 const { VARIABLES } = require('../../lib/helpers/diagnostics/variables');
-const { callLifetimes, optionsFromEnvironment } = require('../../lib/options/environment');
+const { callLifetimes, optionsFromEnvironment, queuePutBack } = require('../../lib/options/environment');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { originalOptions } = require('../support/original-options');
 const { environment } = require('../support/refuses');
@@ -250,7 +250,9 @@ describe('values of environment variables', () => {
 
   it('are tested for every variable', () => {
     const tried = new Set([...Object.keys(FORMS), ...Object.keys(TUNING)]);
-    const missing = Object.keys(VARIABLES).filter((name) => !tried.has(name) && !/LIFETIME/.test(name));
+    const missing = Object.keys(VARIABLES).filter(
+      (name) => !tried.has(name) && !/LIFETIME|PUT_BACK/.test(name)
+    );
     assert.deepEqual(missing, []);
   });
 });
@@ -333,6 +335,8 @@ describe('decoration around a value is ignored', () => {
     ['JAMBONES_REDIS_TLS_SERVERNAME', 'redis.example'],
     ['JAMBONES_REDIS_NAT_MAP', 'a:1=b:2,c:1=d:2'],
     ['JAMBONES_REDIS_CONNECTION_NAME', 'sbc-1'],
+    ['JAMBONES_REDIS_QUEUE_PUT_BACK', 'true'],
+    ['JAMBONES_REDIS_QUEUE_PUT_BACK', 'false'],
     ['JAMBONES_MAX_CALL_LIFETIME', '60'],
     ['JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED', '60'],
     .../** @type {any} */ (Object.entries(TUNING).map(([variable, [, value]]) => [variable, String(value)]))
@@ -342,10 +346,9 @@ describe('decoration around a value is ignored', () => {
    * @param {Record<string, string>} env
    */
   const made = (env) =>
-    Object.entries({ ...optionsFromEnvironment(env), ...callLifetimes(env) }).map(([name, value]) => [
-      name,
-      typeof value === 'function' ? value() : value
-    ]);
+    Object.entries({ ...optionsFromEnvironment(env), ...callLifetimes(env), putBack: queuePutBack(env) }).map(
+      ([name, value]) => [name, typeof value === 'function' ? value() : value]
+    );
 
   it('for every variable except passwords', () => {
     const tried = new Set(CLEAN.map(([variable]) => variable));

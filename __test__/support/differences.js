@@ -61,9 +61,16 @@ const DIFFERENCES = [
   {
     id: 'queues-newest-call',
     theirs: 'after an outage, all pending calls for a queue get the same person',
-    ours: '[only the newest call](helpers.md#queues) gets that person',
+    ours: '[only the newest call](helpers.md#queues-in-an-outage) gets that person',
     why: 'two agents could be connected to one person',
     test: 'helpers/pending-pops.test.js'
+  },
+  {
+    id: 'queues-late-people',
+    theirs: 'returns a person on hold however late Redis answers',
+    ours: 'in the feature server, [keeps that person in the queue](helpers.md#queues) and returns nobody',
+    why: 'the verb `dequeue` had often ended, so no agent answered that person',
+    test: 'helpers/late-people.test.js'
   },
   {
     id: 'listCalls-expired',

@@ -32,6 +32,7 @@ const VARIABLES = {
   .../** @type {Record<string, {mode: 'both'}>} */ (
     Object.fromEntries(Object.keys(TUNING).map((name) => [name, { mode: 'both' }]))
   ),
+  JAMBONES_REDIS_QUEUE_PUT_BACK: { mode: 'both' },
   JAMBONES_MAX_CALL_LIFETIME: { mode: 'both' },
   JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED: { mode: 'both' }
 };

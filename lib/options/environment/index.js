@@ -3,7 +3,7 @@
 const { ConfigurationError } = require('../configuration-error');
 const { parseAddress, parsePort } = require('./address');
 const { readPassword } = require('./password');
-const { omitUndefined, readSeconds, quoteMasked, text, normalizeNames, word } = require('./read');
+const { omitUndefined, readFlag, readSeconds, quoteMasked, text, normalizeNames, word } = require('./read');
 const { SENTINELS, sentinelOptions } = require('./sentinels');
 const { CA_FILE, CERT_FILE, KEY_FILE, tlsOptions } = require('./tls');
 const { TUNING, tuningOptions } = require('./tuning');
@@ -66,6 +66,14 @@ function callLifetimes(given = process.env) {
     )
   };
 }
+
+/**
+ * Returns whether people on hold stay in their queue if Redis answers late.
+ * @param {Environment} [given]
+ * @returns {boolean | undefined} undefined if the variable is not set
+ */
+const queuePutBack = (given = process.env) =>
+  readFlag(normalizeNames(given), 'JAMBONES_REDIS_QUEUE_PUT_BACK');
 
 /**
  * Maps options to the variables that they come from, for error messages.
@@ -153,4 +161,10 @@ function environmentNotes(given = process.env) {
   return notes;
 }
 
-module.exports = { withVariableErrors, callLifetimes, environmentNotes, optionsFromEnvironment };
+module.exports = {
+  withVariableErrors,
+  callLifetimes,
+  environmentNotes,
+  optionsFromEnvironment,
+  queuePutBack
+};
