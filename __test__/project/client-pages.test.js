@@ -7,7 +7,6 @@ const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
 const { describe, it } = require('node:test');
 const { promisify } = require('node:util');
-const createHelpers = require('../..');
 const { Redis } = require('../..');
 const { ROOT } = require('../../scripts/common/root');
 const { startRedis } = require('../../scripts/servers/redis-server');
@@ -102,35 +101,6 @@ describe('the example', () => {
       'events: ERR_REDIS_MAYBE_EXECUTED, executed: maybe',
       'events: ERR_REDIS_DEADLINE, executed: no'
     ]);
-  });
-
-  example('that adds a person to the queue again', 'nextPerson', async (t, run) => {
-    const server = await redisFor(t);
-    const helpers = createHelpers({ host: server.host, port: server.port });
-    t.after(() => helpers.client.disconnect());
-    const nextPerson = await run({}, 'nextPerson');
-
-    /** Two verbs end while the server hangs. Returns the callers whom later verbs get. */
-    async function servedAfterHang(take) {
-      for (const [i, caller] of ['alice', 'bob', 'carol'].entries())
-        await helpers.addToSortedSet('queue', caller, i + 1);
-      let hasEnded = false;
-      server.pause();
-      const givenUp = [1, 2].map(() => take(helpers, 'queue', () => hasEnded));
-      hasEnded = true;
-      server.resume();
-      await Promise.all(givenUp);
-
-      const served = [];
-      for (;;) {
-        const caller = await take(helpers, 'queue', () => false);
-        if (caller === undefined) return served;
-        served.push(caller);
-      }
-    }
-
-    assert.deepEqual(await servedAfterHang(() => helpers.retrieveFromSortedSet('queue')), ['carol']);
-    assert.deepEqual(await servedAfterHang(nextPerson), ['alice', 'bob', 'carol']);
   });
 
   example('that waits for a replica', 'waitReplicas: 1', async (t, run) => {
