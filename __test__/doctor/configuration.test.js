@@ -33,14 +33,16 @@ describe("doctor's reading of the configuration", () => {
       ENABLE_JAMBONES_REDIS_TLS: '1',
       JAMBONES_REDIS_TLS_CA_FILE: '/no/such/file',
       JAMBONES_MAX_CALL_LIFETIME: '12h',
-      JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED: '-1'
+      JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED: '-1',
+      JAMBONES_REDIS_QUEUE_PUT_BACK: 'auto'
     };
     assert.deepEqual(problemsOf(env), [
       'JAMBONES_REDIS_HOST',
       'JAMBONES_REDIS_PORT',
       'JAMBONES_REDIS_TLS_CA_FILE',
       'JAMBONES_MAX_CALL_LIFETIME',
-      'JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED'
+      'JAMBONES_MAX_CALL_LIFETIME_AFTER_COMPLETED',
+      'JAMBONES_REDIS_QUEUE_PUT_BACK'
     ]);
     assert.equal(readConfiguration(env).options, undefined);
   });

@@ -142,9 +142,13 @@ describe('the variable that puts people back into their queue', () => {
   it('decides nothing if it is unset or empty', () => {
     for (const value of [undefined, '', ' ', '""']) assert.equal(read(value), undefined, value);
   });
-  it('is off for a word that means no, and on for any other, as the switch for TLS is', () => {
+  it('is off for a word that means no, and on for one that means yes', () => {
     for (const value of ['false', '0', 'No', 'OFF']) assert.equal(read(value), false, value);
-    for (const value of ['true', '1', 'yes', 'on', 'maybe']) assert.equal(read(value), true, value);
+    for (const value of ['true', '1', 'yes', 'ON']) assert.equal(read(value), true, value);
+  });
+  it('rejects any other word, so that a misspelled "false" does not turn it on', () => {
+    for (const value of ['flase', 'auto'])
+      assert.throws(() => read(value), { name: 'ConfigurationError', variable: NAME }, value);
   });
   it('is known, and is suggested for a misspelled name', () => {
     assert.deepEqual(unknownVariables({ [NAME]: '1', JAMBONES_REDIS_QUEUE_PUTBACK: '1' }), [

@@ -5,6 +5,7 @@ const { Redis } = require('../../lib/client/redis');
 const {
   withVariableErrors,
   callLifetimes,
+  queuePutBack,
   optionsFromEnvironment
 } = require('../../lib/options/environment');
 const { cleanValue, readFlag, quoteMasked, normalizeNames } = require('../../lib/options/environment/read');
@@ -125,6 +126,7 @@ function readConfiguration(given) {
   const env = normalizeNames(given);
   const connection = readAll(env, usableOptions);
   const lifetimes = readAll(env, callLifetimes);
+  const putBack = readAll(env, queuePutBack);
   const options = connection.problems.length > 0 ? undefined : connection.value;
 
   const set = setVariables(env);
@@ -134,7 +136,7 @@ function readConfiguration(given) {
   const facts = /** @type {import('./types').ConfigurationFacts} */ ({
     mode,
     variables: maskedVariables(set),
-    problems: [...connection.problems, ...lifetimes.problems],
+    problems: [...connection.problems, ...lifetimes.problems, ...putBack.problems],
     unknown: unknownVariables(env),
     unused: unusedVariables(set, mode),
     sentinels: options?.sentinels ?? [],

@@ -3,7 +3,15 @@
 const { ConfigurationError } = require('../configuration-error');
 const { parseAddress, parsePort } = require('./address');
 const { readPassword } = require('./password');
-const { omitUndefined, readFlag, readSeconds, quoteMasked, text, normalizeNames, word } = require('./read');
+const {
+  omitUndefined,
+  readSeconds,
+  readStrictFlag,
+  quoteMasked,
+  text,
+  normalizeNames,
+  word
+} = require('./read');
 const { SENTINELS, sentinelOptions } = require('./sentinels');
 const { CA_FILE, CERT_FILE, KEY_FILE, tlsOptions } = require('./tls');
 const { TUNING, tuningOptions } = require('./tuning');
@@ -73,7 +81,7 @@ function callLifetimes(given = process.env) {
  * @returns {boolean | undefined} undefined if the variable is not set
  */
 const queuePutBack = (given = process.env) =>
-  readFlag(normalizeNames(given), 'JAMBONES_REDIS_QUEUE_PUT_BACK');
+  readStrictFlag(normalizeNames(given), 'JAMBONES_REDIS_QUEUE_PUT_BACK');
 
 /**
  * Maps options to the variables that they come from, for error messages.

@@ -111,6 +111,25 @@ function readFlag(env, variable) {
   return raw === '' ? undefined : readBoolean(word);
 }
 
+const TRUE_WORD = /^(?:1|true|t|yes|y|on|enabled?|always)$/i;
+
+/**
+ * Reads a boolean whose default depends on the app, so that an unknown word must not be taken for either value.
+ * @param {Environment} env
+ * @param {string} variable
+ * @returns {boolean | undefined} undefined when not set
+ */
+function readStrictFlag(env, variable) {
+  const value = text(env, variable);
+  if (value === undefined) return undefined;
+  if (TRUE_WORD.test(value)) return true;
+  if (!readBoolean(value)) return false;
+  throw new ConfigurationError(
+    variable,
+    `is ${quoteMasked(value)}. Expected true or false. Correct it, or unset it for the default.`
+  );
+}
+
 /**
  * @param {Environment} env
  * @param {string} variable
@@ -150,6 +169,7 @@ module.exports = {
   readFlag,
   omitUndefined,
   readSeconds,
+  readStrictFlag,
   quoteMasked,
   text,
   normalizeNames,
