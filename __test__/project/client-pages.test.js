@@ -148,9 +148,17 @@ it('a worker with blockingTimeout leaves a hung master for the next one at its a
   });
   await successor.cli('RPUSH', 'jobs', 'job');
 
+  // The page says that a pop can fail if it is pending when the client leaves the master, which happens once.
+  let hasFailed = false;
+  function allowOneFailure(error) {
+    if (hasFailed || error.code !== 'ERR_REDIS_MAYBE_EXECUTED') throw error;
+    hasFailed = true;
+    return null;
+  }
+
   const popped = (async () => {
     for (;;) {
-      const job = await worker.blpop('jobs', 0);
+      const job = await worker.blpop('jobs', 0).catch(allowOneFailure);
       if (job !== null) return job;
     }
   })();
