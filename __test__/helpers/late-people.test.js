@@ -89,6 +89,13 @@ describe('people on hold', { concurrency: true }, () => {
       });
     }
 
+    it('after a second hang that begins more than ten seconds after the first', async (t) => {
+      const { inHang, pop, queue } = await setUp(t);
+      assert.equal(await inHang(pop), undefined);
+      await sleep(10_100);
+      assert.deepEqual([await inHang(pop), await queue()], [undefined, EVERYONE]);
+    });
+
     it('after the port was closed', async (t) => {
       const { client, pop, proxy, queue } = await setUp(t);
       await proxy.setMode('refuse');

@@ -146,8 +146,8 @@ describe('the variable that puts people back into their queue', () => {
     for (const value of ['false', '0', 'No', 'OFF']) assert.equal(read(value), false, value);
     for (const value of ['true', '1', 'yes', 'ON']) assert.equal(read(value), true, value);
   });
-  it('rejects any other word, so that a misspelled "false" does not turn it on', () => {
-    for (const value of ['flase', 'auto'])
+  it('rejects any other word, so that a misspelled or missing value decides nothing', () => {
+    for (const value of ['flase', 'auto', 'undefined', 'None'])
       assert.throws(() => read(value), { name: 'ConfigurationError', variable: NAME }, value);
   });
   it('is known, and is suggested for a misspelled name', () => {

@@ -112,6 +112,8 @@ function readFlag(env, variable) {
 }
 
 const TRUE_WORD = /^(?:1|true|t|yes|y|on|enabled?|always)$/i;
+/** Words such as "undefined" are left out, because pm2 and templates write them for a missing value. */
+const FALSE_WORD = /^(?:0|false|f|no|n|off|disabled?|never)$/i;
 
 /**
  * Reads a boolean whose default depends on the app, so that an unknown word must not be taken for either value.
@@ -123,7 +125,7 @@ function readStrictFlag(env, variable) {
   const value = text(env, variable);
   if (value === undefined) return undefined;
   if (TRUE_WORD.test(value)) return true;
-  if (!readBoolean(value)) return false;
+  if (FALSE_WORD.test(value)) return false;
   throw new ConfigurationError(
     variable,
     `is ${quoteMasked(value)}. Expected true or false. Correct it, or unset it for the default.`
