@@ -328,17 +328,16 @@ declare namespace createHelpers {
      */
     commandDeadline?: number | undefined;
     /**
-     * How long a command waits in an outage, for a connection or for a reply. If you also set
-     * `commandDeadline`, this option only lengthens the wait for the reply of a connected server. The table
-     * of settings (docs/production.md) says which deadline applies. Range: 1 to 2^31.
+     * How long a command waits in an outage, for a connection or for a reply. The table of settings
+     * (docs/production.md) says which deadline applies if you set several. Range: 1 to 2^31.
      */
     answerDeadline?: number | undefined;
     /**
      * Decides which commands the client sends again if the connection is lost (docs/reliability.md) before
-     * their reply arrives. With `'idempotent'`, it retries the commands that are safe to run twice, such as
-     * `GET` and `SET`, and every write of a helper function. With `'always'`, it also retries commands such
-     * as `INCR`, which may then run twice. `'never'` turns these retries off, although the client can still
-     * retry subscriptions and blocking commands. Default: `idempotent`.
+     * their reply arrives. With `'idempotent'`, it retries the commands that are safe to run twice, and every
+     * write of a helper function. With `'always'`, it also retries commands such as `INCR`, which may then
+     * run twice. `'never'` turns these retries off, although the client can still retry subscriptions and
+     * blocking commands. Default: `idempotent`.
      */
     retry?: Retry | undefined;
     /**
@@ -405,9 +404,9 @@ declare namespace createHelpers {
      */
     waitTimeout?: number | undefined;
     /**
-     * By default, several tasks can use `WATCH` on one client, which tries to keep their watched keys apart.
-     * That can still lose an update, so a client for each task is safer. If this option is false, `WATCH`
-     * belongs to the connection, as in ioredis (docs/compatibility.md). Default: `true`.
+     * By default, several tasks can use `WATCH` on one client. That can lose an update, so a client for each
+     * task is safer. If this option is false, `WATCH` belongs to the connection, as in ioredis
+     * (docs/compatibility.md). Default: `true`.
      */
     sharedWatch?: boolean | undefined;
     /**
@@ -629,8 +628,7 @@ declare namespace createHelpers {
     natMap?: Record<string, Address> | ((announced: string) => Address | null | undefined) | undefined;
     /**
      * The version of the Redis protocol. With 3, which is the default of ioredis 6, the client requests
-     * RESP3, and uses RESP2 if the server rejects that. The client emits RESP3 push messages that do not
-     * belong to pub/sub as `push` events. Default: `2`.
+     * RESP3, and uses RESP2 if the server rejects that. Default: `2`.
      */
     protocol?: 2 | 3 | undefined;
     /**
@@ -670,11 +668,9 @@ declare namespace createHelpers {
     maintRelaxedSocketTimeout?: number | undefined;
   }
 
-  /**
-   * This type is `any`. The declarations use it where different programs need incompatible types for one
-   * value. For example, code for ioredis reads `port` as a number, and other code sets it to a string. Only
-   * `any` allows both.
-   */
+  // Different programs need incompatible types for one value. For example, code for ioredis reads `port` as a
+  // number, and other code sets it to a string. Only `any` allows both.
+  /** This type is `any`. */
   // biome-ignore lint/suspicious/noExplicitAny: see above
   type Unchecked = any;
 

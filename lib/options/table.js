@@ -33,14 +33,14 @@ const OWN = {
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_ANSWER_DEADLINE',
     description:
-      'How long a command waits in an outage, for a connection or for a reply. If you also set `commandDeadline`, this option only lengthens the wait for the reply of a connected server. [The table of settings](production.md#an-outage-of-more-than-60-seconds) says which deadline applies.'
+      'How long a command waits in an outage, for a connection or for a reply. [The table of settings](production.md#an-outage-of-more-than-60-seconds) says which deadline applies if you set several.'
   },
   retry: {
     type: 'Retry',
     default: 'idempotent',
     variable: 'JAMBONES_REDIS_RETRY',
     description:
-      "Decides which commands the client [sends again if the connection is lost](reliability.md#retries-after-a-lost-connection) before their reply arrives. With `'idempotent'`, it retries the commands that are safe to run twice, such as `GET` and `SET`, and every write of a helper function. With `'always'`, it also retries commands such as `INCR`, which may then run twice. `'never'` turns these retries off, although the client can still retry subscriptions and blocking commands."
+      "Decides which commands the client [sends again if the connection is lost](reliability.md#retries-after-a-lost-connection) before their reply arrives. With `'idempotent'`, it retries the commands that are safe to run twice, and every write of a helper function. With `'always'`, it also retries commands such as `INCR`, which may then run twice. `'never'` turns these retries off, although the client can still retry subscriptions and blocking commands."
   },
   followPromotion: {
     type: "'early' | 'announced'",
@@ -119,7 +119,7 @@ const OWN = {
   sharedWatch: {
     default: true,
     description:
-      'By default, several tasks can use `WATCH` on one client, which tries to keep their watched keys apart. That can still lose an update, so a client for each task is safer. If this option is false, `WATCH` belongs to the connection, [as in ioredis](compatibility.md#watch-on-a-shared-client).'
+      'By default, several tasks can use `WATCH` on one client. That can lose an update, so a client for each task is safer. If this option is false, `WATCH` belongs to the connection, [as in ioredis](compatibility.md#watch-on-a-shared-client).'
   },
   passwordRefreshInterval: {
     implicit: '10 s, or 1 s for a password file',
@@ -360,7 +360,7 @@ const SUPPORTED = {
     type: '2 | 3',
     default: 2,
     description:
-      'The version of the Redis protocol. With 3, which is the default of ioredis 6, the client requests RESP3, and uses RESP2 if the server rejects that. The client emits RESP3 push messages that do not belong to pub/sub as `push` events.'
+      'The version of the Redis protocol. With 3, which is the default of ioredis 6, the client requests RESP3, and uses RESP2 if the server rejects that.'
   },
   replyMapping: {
     type: "'legacy' | 'resp3'",
