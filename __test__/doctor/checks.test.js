@@ -67,6 +67,20 @@ it("advice about Redis' defaults is printed last, and does not affect the exit c
   }
 });
 
+it("advises an upgrade of Sentinels that start no failover once the master's name is gone", () => {
+  const isAdvised = (version, master = 'redis-0.test:6379') => {
+    const facts = JSON.parse(JSON.stringify(healthyFacts()).replaceAll('10.0.0.1:6379', master));
+    for (const sentinel of facts.sentinels) Object.assign(sentinel, { version, resolvesNames: true });
+    const { text } = runChecks(facts).find(({ id }) => id === 'failover-host-names');
+    return text.includes(`With version ${version}, there is no failover`);
+  };
+
+  for (const version of ['6.2.0', '6.2.7', '7.0.5']) assert.ok(isAdvised(version), version);
+  for (const version of ['6.2.8', '6.2.14', '7.0.6', '7.0.15', '7.2.0'])
+    assert.ok(!isAdvised(version), version);
+  assert.ok(!isAdvised('6.2.7', '10.0.0.1:6379'), 'an IP address does not vanish');
+});
+
 it('advises an upgrade if min-replicas-to-write is on, and the version lets scripts pass it', () => {
   const isAdvised = (fields) => {
     const facts = healthyFacts();

@@ -250,6 +250,42 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
       assert.match(await doctor(pid), WORKS, 'outside the namespace, this address requires a password');
     });
 
+    it('says that the name has lost its address while the app is still connected', async (t) => {
+      const redis = `${(await findRedis()).server} --port 6379 --save '' & true`;
+      const command = inContainer(
+        ['--mount', '--net'],
+        `ip link set lo up; mount --bind hosts /etc/hosts; ${redis}`
+      );
+      const files = { hosts: '127.0.0.1 redis.test\n' };
+      const { pid, cwd } = await startApp(t, command, { JAMBONES_REDIS_HOST: 'redis.test' }, files);
+      fs.truncateSync(path.join(cwd, 'hosts'));
+
+      const enter = ['--target', pid, '--mount', '--net'];
+      const { stdout } = spawnSync('nsenter', [...enter, process.execPath, BIN, 'doctor', '--pid', pid]);
+      assert.match(
+        inOneLine(String(stdout)),
+        /connected to 127\.0\.0\.1:6379, but the host name in its variables has no address now/
+      );
+    });
+
+    it("tells root without the capability SYS_PTRACE to run it as the app's user", async (t) => {
+      const asUser = ['setpriv', '--reuid', '4711', '--regid', '4712', '--clear-groups'];
+      const { pid } = launch(t, [...asUser, 'sleep', '120'], {}, '/');
+      await pollUntil(async () => fs.readFileSync(`/proc/${pid}/comm`, 'utf8') === 'sleep\n');
+
+      const capabilities = ['--bounding-set', '-all,+dac_override,+setuid,+setgid'];
+      const { stderr } = spawnSync('setpriv', [
+        ...capabilities,
+        process.execPath,
+        BIN,
+        'doctor',
+        '--pid',
+        `${pid}`
+      ]);
+      assert.match(inOneLine(String(stderr)), /SYS_PTRACE.* docker exec --user 4711:4712\./);
+      assert.doesNotMatch(String(stderr), /sudo/);
+    });
+
     it('gives no verdict if the app resolves the host name differently', LONG, async (t) => {
       const env = { ...complete, JAMBONES_REDIS_HOST: 'redis.test' };
       const files = { hosts: `${server.host} redis.test\n`, 'outside-hosts': '127.0.0.2 redis.test\n' };

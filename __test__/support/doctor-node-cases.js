@@ -64,7 +64,7 @@ const NODE_CASES = {
     (f) => {
       f.nodes[0].reach = down('ERR_REDIS_TLS', 'something new');
     },
-    ['node-unreachable', 'failure', /operations\.md/]
+    ['node-unreachable', 'failure', /troubleshooting\.md#err_redis_tls/]
   ],
   'the master accepts connections but does not reply': [
     (f) => {
@@ -232,6 +232,15 @@ const STANDALONE_CASES = {
       f.nodes[0].role = 'sentinel';
     },
     ['node-is-sentinel', 'failure', /correct the port in JAMBONES_REDIS_HOST/]
+  ],
+  'the host name does not exist': [
+    (f) => Object.assign(f.nodes[0], { reach: down('ENOTFOUND') }),
+    ['node-unreachable', 'failure', /cannot be resolved.*only while its container runs/]
+  ],
+  'the lookup of the host name times out': [
+    (f) =>
+      Object.assign(f.nodes[0], { reach: down('ETIMEDOUT', 'the DNS lookup of redis timed out after 5s') }),
+    ['node-unreachable', 'failure', /^(?!.*firewall).*No DNS server replies.*only while its container runs/]
   ],
   'nothing is configured': [
     (f) => Object.assign(f.configuration, { variables: {} }),

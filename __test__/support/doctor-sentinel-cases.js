@@ -47,7 +47,14 @@ const SENTINEL_CASES = {
   ],
   'a Sentinel is in TILT': [
     (f) => Object.assign(f.sentinels[2], { tilt: true }),
-    ['sentinel-tilt', 'warning', /TILT/]
+    ['sentinel-tilt', 'warning', /^(?!.*name server).*TILT/]
+  ],
+  'a Sentinel is in TILT while the name of a server does not resolve': [
+    (f) => {
+      f.sentinels[2].tilt = true;
+      f.nodes[1].reach = down('EAI_AGAIN');
+    },
+    ['sentinel-tilt', 'warning', /If it looks up 10\.0\.0\.2:6379, a slow name server stalls it/]
   ],
   'a Sentinel is slower than its round trip explains': [
     (f) => Object.assign(f.sentinels[2].reach, { ms: 900 }),

@@ -35,7 +35,7 @@ function checkSentinelAccess({ address, denied, subscribed }) {
         'sentinel-denies',
         `Sentinel ${address} denies ${REQUIRED_COMMAND}`,
         'Add +sentinel|get-master-addr-by-name to the rule of its ACL user. ' +
-          `For a complete rule, see ${DOCS}/operations.md`
+          `For a complete rule, see ${DOCS}/operations.md#who-may-do-what`
       )
     ];
   }
@@ -48,7 +48,7 @@ function checkSentinelAccess({ address, denied, subscribed }) {
         `Sentinel ${address} denies subscriptions, so the client notices each failover up to a second late`,
         'Add +psubscribe and &* to the rule of its ACL user. ' +
           'Until then, use redis-native failover to change the master: ' +
-          `${DOCS}/operations.md#failover-without-a-lost-write`
+          `${DOCS}/maintenance.md#failover-without-a-lost-write`
       )
     );
   }
@@ -80,7 +80,7 @@ function checkCommands({ address, user, denied, databaseDenied, keysDenied, fail
       appFailure(
         'commands-denied',
         `${address} denies ${userText(user)} commands that the apps need: ${needed.join(', ')}`,
-        `Extend the user's ACL rule. For a complete rule, see ${DOCS}/operations.md`
+        `Extend the user's ACL rule. For a complete rule, see ${DOCS}/operations.md#who-may-do-what`
       )
     );
   }

@@ -33,13 +33,15 @@ const REFUSED_WITHOUT_START =
   'Nothing listens on this address. If the server is running, correct the port, its `bind` setting or the firewall.';
 const LEAVE_STOPPED = 'leave it stopped until a replica is promoted, because it would load older data.';
 
+const CONTAINER_ADVICE = 'In Docker, a name exists only while its container runs and is in the same network.';
+
 /** @type {Record<string, string>} */
 const ADVICE_BY_CODE = {
   ECONNREFUSED:
     'Nothing listens on this address: start the server, or correct the port, its `bind` setting or the firewall.',
   ETIMEDOUT: 'The connection timed out. Check for a firewall, a wrong address or a hung process.',
-  ENOTFOUND: 'The host name cannot be resolved. Correct the name, or the DNS settings of this machine.',
-  EAI_AGAIN: 'No DNS server replies. Check /etc/resolv.conf, or use an IP address.',
+  ENOTFOUND: `The host name cannot be resolved. Correct the name, or the DNS settings of this machine. ${CONTAINER_ADVICE}`,
+  EAI_AGAIN: `No DNS server replies. Check /etc/resolv.conf, or use an IP address. ${CONTAINER_ADVICE}`,
   EHOSTUNREACH: 'This machine has no route to the host. Check the address and the network.',
   ECONNRESET:
     'The connection was accepted and then closed. ' +
@@ -51,6 +53,13 @@ const ADVICE_BY_CODE = {
 };
 
 /**
+ * A lookup that times out has the same code as a connection that does, so only the client's message tells them apart.
+ * @param {Reach} reach
+ */
+const hasLookupFailed = ({ code, message = '' }) =>
+  code === 'ENOTFOUND' || code === 'EAI_AGAIN' || message.includes('the DNS lookup of ');
+
+/**
  * @param {Reach['tlsFault']} fault
  * @param {Context} context
  */
@@ -59,7 +68,7 @@ function tlsAdvice(fault, { configuration, isTlsFailure }) {
   if (fault === 'name') return certificateNameAdvice(configuration);
   return isTlsFailure
     ? 'The TLS finding names the check that failed.'
-    : `Certificate requirements: ${DOCS}/operations.md`;
+    : `Certificate requirements: ${DOCS}/troubleshooting.md#err_redis_tls`;
 }
 
 /**
@@ -68,7 +77,7 @@ function tlsAdvice(fault, { configuration, isTlsFailure }) {
  */
 function credentialAdvice(message, { configuration, isSentinel }) {
   if (/NOPERM/.test(message))
-    return `Extend the rule of that ACL user. For a complete rule, see ${DOCS}/operations.md`;
+    return `Extend the rule of that ACL user. For a complete rule, see ${DOCS}/operations.md#who-may-do-what`;
 
   const { username, password } = credentialVariables(configuration, isSentinel);
   const isConfigured = isSentinel ? configuration.sentinelPassword : configuration.password;
@@ -168,6 +177,7 @@ function connectionAdvice(reach, context) {
       `Give the apps one, and ${requirePasswordAdvice(context.configuration, context.isSentinel)}`
     );
   if (code === 'ECONNREFUSED' && isMasterStopped) return REFUSED_WITHOUT_START;
+  if (code === 'ETIMEDOUT' && hasLookupFailed(reach)) return ADVICE_BY_CODE.EAI_AGAIN;
   return ADVICE_BY_CODE[code === 'EPIPE' ? 'ECONNRESET' : code] ?? `See ${errorCodeUrl(code)}`;
 }
 
@@ -228,6 +238,7 @@ module.exports = {
   connectionAdvice,
   connectionCountsText,
   connectionErrorText,
+  hasLookupFailed,
   resetAdvice,
   rounded
 };

@@ -10,7 +10,13 @@ const {
   isReachedBySentinels,
   signsOfFailover
 } = require('../facts/server-state');
-const { resetAdvice, connectionAdvice, connectionErrorText, rounded } = require('./connection-errors');
+const {
+  resetAdvice,
+  connectionAdvice,
+  connectionErrorText,
+  hasLookupFailed,
+  rounded
+} = require('./connection-errors');
 const { RECOVERY_PAGE } = require('./commands');
 const { failoverOutlook } = require('./failover-outlook');
 const { isMasterAReplica } = require('./monitored-replica');
@@ -133,6 +139,20 @@ function unknownName({ address, otherNames = [] }, masterName) {
   );
 }
 
+/** @param {Facts} facts */
+function tiltAdvice({ sentinels, nodes }) {
+  const advice =
+    'Its clock jumped or its process was stalled. ' +
+    'If this lasts longer than 30 seconds, check NTP and the load of that machine.';
+  const unresolved = [...sentinels, ...nodes].find(({ reach }) => hasLookupFailed(reach));
+  if (!unresolved) return advice;
+
+  return (
+    `${advice} If it looks up ${unresolved.address}, a slow name server stalls it too. ` +
+    'Then make that server answer at once, or give the servers fixed IP addresses.'
+  );
+}
+
 /**
  * @param {SentinelFacts} sentinel
  * @param {Facts} facts
@@ -154,14 +174,8 @@ function checkHealth({ address, repeated, tilt, reach, rtt = 0, names, peers = [
   }
 
   if (tilt) {
-    findings.push(
-      warning(
-        'sentinel-tilt',
-        `Sentinel ${address} is in TILT mode and does not take part in failovers`,
-        'Its clock jumped or its process was stalled. ' +
-          'If this lasts longer than 30 seconds, check NTP and the load of that machine.'
-      )
-    );
+    const text = `Sentinel ${address} is in TILT mode and does not take part in failovers`;
+    findings.push(warning('sentinel-tilt', text, tiltAdvice(facts)));
   }
 
   if (reach.ms > MAX_CONNECT_OVERHEAD_MS + CONNECT_ROUND_TRIPS * rtt) {

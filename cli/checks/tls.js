@@ -163,7 +163,7 @@ const OTHER_CERTIFICATES = /** @type {const} */ ([
     'ca',
     'a CA certificate',
     'Replace it before new connections fail. ' +
-      `For a folder that setup wrote, see ${DOCS}/operations.md#renew-certificates`
+      `For a folder that setup wrote, see ${DOCS}/maintenance.md#renew-certificates`
   ],
   [
     'client',

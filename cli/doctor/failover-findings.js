@@ -72,7 +72,7 @@ function checkMode({ way, waited, loss, lost }) {
     return warning(
       'writes-not-held',
       'the write pause did not cover the whole failover, so other client libraries may have lost writes',
-      `Check the call counters: ${DOCS}/operations.md#failover-without-a-lost-write`
+      `Check the call counters: ${DOCS}/maintenance.md#failover-without-a-lost-write`
     );
   }
 

@@ -19,6 +19,27 @@ function usesNames({ resolvesNames, names, replicas = [], peers = [] }) {
 }
 
 /**
+ * Before 6.2.8 and 7.0.6, a Sentinel recognizes a master's host name only while it resolves (`sentinelAddrEqualsHostname`).
+ * @param {SentinelFacts} sentinel
+ */
+const needsMastersName = ({ names, version = '' }) =>
+  /^(?:6\.2\.[0-7]|7\.0\.[0-5])$/.test(version) && !isIP(fromText(String(names)).host);
+
+/** @param {SentinelFacts[]} sentinels that use host names */
+function hostNamesText(sentinels) {
+  const text =
+    "The Sentinels resolve host names, so doctor assumes that DNS replies at once, also for a dead host's name. " +
+    'A lookup blocks a Sentinel, and one that takes a second can prevent the failover.';
+  const old = sentinels.find(needsMastersName);
+  if (!old) return text;
+
+  return (
+    `${text} With version ${old.version}, there is no failover if the master's name vanishes with it, as in Docker ` +
+    'and Kubernetes. Upgrade such Sentinels to Redis 6.2.8, 7.0.6 or newer, or let them announce IP addresses.'
+  );
+}
+
+/**
  * @param {Scene} scene
  * @returns {string} the conditions that doctor could not read, and the least intrusive way to check them
  */
@@ -49,12 +70,8 @@ function assumptionsOf(scene) {
         : "All Sentinels are on one host, so doctor assumes that only the master's process fails.";
     findings.push(ok('failover-one-host', text));
   }
-  if (monitoring.some(usesNames) && !isPlanned) {
-    const text =
-      "The Sentinels resolve host names, so doctor assumes that DNS replies at once, also for a dead host's name. " +
-      'A lookup blocks a Sentinel, and one that takes a second can prevent the failover.';
-    findings.push(ok('failover-host-names', text));
-  }
+  if (monitoring.some(usesNames) && !isPlanned)
+    findings.push(ok('failover-host-names', hostNamesText(monitoring)));
   if (unchecked.size > 0) findings.push(ok('failover-unchecked', uncheckedText(scene)));
   return findings;
 }

@@ -6,6 +6,7 @@ const fs = require('node:fs');
 const { isIP } = require('node:net');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { fromText, toText, translated } = require('../../shared/address');
+const { hasLookupFailed } = require('../../checks/connection-errors');
 const { serversIn } = require('../../connection/configuration');
 const { parseEnv } = require('../../connection/env-files');
 const { addressMatcher, connectionsOfProcess, isUsualRedisPort } = require('../../connection/local-sockets');
@@ -123,6 +124,21 @@ async function inSettings({ pid, settings, nodeFlags }) {
 }
 
 /**
+ * @param {string} address of a Redis that the app is connected to, but that doctor has not found by the app's variables
+ * @param {Facts} facts
+ */
+function otherServerSpot(address, { nodes }) {
+  const connected = `the app is connected to ${address}`;
+  if (!nodes.some(({ reach }) => hasLookupFailed(reach)))
+    return { text: `${connected}, which is not the server in its variables`, advice: RUN_WITH_SETTINGS };
+
+  return {
+    text: `${connected}, but the host name in its variables has no address now`,
+    advice: `If that was the name's address, the server has probably left the network. ${RUN_WITH_SETTINGS}`
+  };
+}
+
+/**
  * @param {RunningApp} app
  * @param {Facts} facts
  * @param {any} options
@@ -162,10 +178,8 @@ async function findHiddenSettings(app, facts, options, { peers, inUse }) {
   }
 
   const otherRedis = peers.find(({ port }) => isUsualRedisPort(port));
-  if (otherRedis && options && inUse.length === 0 && facts.configuration.mode === 'standalone') {
-    const text = `the app is connected to ${toText(otherRedis)}, which is not the server in its variables`;
-    spots.push({ text, advice: RUN_WITH_SETTINGS });
-  }
+  if (otherRedis && options && inUse.length === 0 && facts.configuration.mode === 'standalone')
+    spots.push(otherServerSpot(toText(otherRedis), facts));
   return spots;
 }
 

@@ -21,6 +21,21 @@ const RUNTIME = /^(?:node(?:js)?|bun|deno)/;
 const LAUNCHER =
   /^(?:npm|npx|yarn|pnpm|pm2|pm2-runtime|pm2-docker|Runtime4Docker|nodemon|forever|cross-env|dotenv|env-cmd|corepack)(?:-cli)?(?:\.[cm]?js)?$/i;
 
+/**
+ * @param {string} pid
+ * @returns {string} why this user may not read the process's environment, and who may
+ */
+function deniedText(pid) {
+  if (process.getuid?.() !== 0)
+    return `only root and the owner of process ${pid} can read its environment. Run this command with sudo.`;
+
+  const [user, group] = [...readProc(`${pid}/status`).matchAll(/^[UG]id:\s+(\d+)/gm)].map(([, id]) => id);
+  return (
+    `root cannot read the environment of process ${pid} without the capability SYS_PTRACE, which containers lack. ` +
+    `Run this command as the process's user, as with docker exec --user ${user}:${group}.`
+  );
+}
+
 /** @param {string} pid */
 function assertReadable(pid) {
   if (process.platform !== 'linux') throw new CommandLineError('--pid works only on Linux.');
@@ -32,7 +47,7 @@ function assertReadable(pid) {
     /** @type {Record<string, string>} */
     const reasons = {
       ENOENT: `there is no process ${pid}. \`ps -ef | grep node\` lists the apps.`,
-      EACCES: `only root and the owner of process ${pid} can read its environment. Run this command with sudo.`
+      EACCES: deniedText(pid)
     };
     throw new CommandLineError(`--pid: ${reasons[code] ?? message}`);
   }
