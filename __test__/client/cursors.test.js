@@ -9,6 +9,7 @@ const { describe, it } = require('node:test');
 const { Cursors } = require('../../lib/client/scans/cursors');
 const { seeded } = require('../../scripts/servers/seeded');
 const { withProxy } = require('../support/fixtures');
+const { nextEvent } = require('../support/next-event');
 
 const KEYS = 3000;
 
@@ -181,6 +182,47 @@ describe('a scan', () => {
     const client = place.viaProxy({ username: 'app', password: 'x' });
     const found = await scanAll(client, () => place.proxy.dropConnections());
     assert.equal(new Set(found).size, KEYS);
+  });
+
+  /** Returns a client that may not send INFO, and has finished one scan. */
+  async function afterScanWithoutInfo() {
+    await fill('MSET');
+    await place.server.cli('ACL', 'SETUSER', 'app', 'on', 'nopass', '~*', '+@all', '-info');
+    await place.server.cli('CONFIG', 'REWRITE');
+    const client = place.viaProxy({ username: 'app', password: 'x' });
+    await pagesFrom('0', () => client);
+    return client;
+  }
+
+  it('has pages of the usual size after a reconnect if the ACL denies INFO, and earlier scans have finished', async () => {
+    const client = await afterScanWithoutInfo();
+    await Promise.all([nextEvent(client, 'ready'), place.proxy.dropConnections()]);
+
+    const pages = await pagesFrom('0', () => client);
+    assert.equal(keyCount(pages), KEYS);
+    assert.ok(pages.length > KEYS / 200, `${pages.length} pages`);
+  });
+
+  it('restarts from a page of a finished scan after a restart if the ACL denies INFO', async () => {
+    const client = await afterScanWithoutInfo();
+    const [checkpoint] = await client.scan('0', 'COUNT', 2000);
+    await pagesFrom(checkpoint, () => client);
+    await restartFor(client);
+    assert.equal(keyCount(await pagesFrom(checkpoint, () => client)), KEYS);
+  });
+
+  it('restarts although many scans of other keys have finished since its last page', async () => {
+    await fill('MSET');
+    await fill('SADD', 'set');
+    const sets = Array.from({ length: 7 }, (_, n) => `set:${n}`);
+    for (const name of sets) await place.server.cli('SUNIONSTORE', name, 'set');
+    const client = place.viaProxy();
+    const [cursor] = await client.scan('0', 'COUNT', 2000);
+
+    // Together, these scans return more cursors than the client remembers.
+    await Promise.all(sets.map((name) => client.sscanStream(name, { count: 1 }).toArray()));
+    await restartFor(client);
+    assert.equal(keyCount(await pagesFrom(cursor, () => client)), 1 + sets.length + KEYS);
   });
 });
 

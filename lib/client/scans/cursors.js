@@ -91,7 +91,7 @@ class Cursors {
       pages.push(reply[1]);
       // An older scan may hold the same cursor from an earlier process, and the two could not be told apart.
       // So the next page is read, too.
-      if (this.#scans.isStale(target, cursor)) continue;
+      if (this.#scans.isReserved(target, cursor)) continue;
       this.#scans.advance(target, String(args[at]), cursor);
       return [reply[0], pages.length > 1 ? pages.flat() : reply[1]];
     }
@@ -119,7 +119,7 @@ class Cursors {
     if (reconnectCount === this.#reconnectCount) this.#isIdentified = true;
     if (known !== undefined && runId !== '' && known.runId === runId) return known;
 
-    this.#scans.markStale();
+    this.#scans.markStale({ isCertain: Boolean(runId && known?.runId) });
     return { runId };
   }
 }

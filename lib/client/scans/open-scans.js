@@ -10,7 +10,8 @@
 //               number must not be both stale and valid.
 //
 // The promise: a scan that reads all its pages on one client misses no element, although it may get some twice. That
-// also holds if its caller returns to an earlier page. At most 10,000 cursors are remembered.
+// also holds if its caller returns to an earlier page, unless that cursor is doubtful (see below).
+// At most 10,000 cursors are remembered.
 //
 // A cursor does not say which scan it belongs to, so three things are guessed:
 //
@@ -18,6 +19,11 @@
 //   key). It does not return to older scans. Finished scans are remembered for the latest 100 targets.
 // - When all scans of a target have ended, nobody will use those of its stale cursors that are still unused.
 // - If clients share cursors, and stale ones keep coming back, another client has got those numbers from the new server.
+//
+// The run ID is unknown if INFO is denied, or if the connection changes before its reply. The process may then be the same,
+// and return the same numbers again, so that the next scan would become one page. The earlier cursors of a finished scan are
+// therefore only *doubtful* in that case: they are stale until the server returns them again, or until one of them has
+// restarted a scan.
 //
 // This file owns all state about cursors, and sends nothing. `cursors.js` owns the identity of the server process.
 
@@ -60,7 +66,7 @@ class OpenScans {
    * @type {Map<string, string>}
    */
   #lastPages = new Map();
-  /** @type {Map<string, Position & {isUsed: boolean}>} */
+  /** @type {Map<string, Position & {isUsed: boolean, isDoubtful?: boolean}>} */
   #stale = new Map();
   /** A caller has passed a cursor that this client has not returned. */
   #sharesCursors = false;
@@ -80,6 +86,16 @@ class OpenScans {
   }
 
   /**
+   * @param {string} target
+   * @param {string} cursor a cursor of the current server process
+   * @returns {boolean} whether it must not be returned, because an older scan may hold it
+   */
+  isReserved(target, cursor) {
+    const position = this.#stale.get(idOf(target, cursor));
+    return position !== undefined && !position.isDoubtful;
+  }
+
+  /**
    * Records a page that the caller receives.
    * @param {string} target
    * @param {string} from the caller's cursor
@@ -93,6 +109,8 @@ class OpenScans {
     if (to === '0' && !isFirstPage) remember(this.#lastPages, target, last, MAX_LAST_PAGES);
     if (to === '0') return from === '0' ? undefined : this.#finish(target);
 
+    // Only a doubtful cursor can still be stale here.
+    this.#stale.delete(next);
     const { waiting = 0, own = 0 } = this.#open.get(next) ?? {};
     remember(this.#open, next, { target, waiting: waiting + 1, own: own + Number(isOwn) });
 
@@ -101,15 +119,24 @@ class OpenScans {
     remember(this.#previous, next, previous);
   }
 
-  /** Makes the cursors of all unfinished scans stale, and those of the last finished scan of each target. */
-  markStale() {
-    for (const [target, id] of this.#lastPages)
-      if (!this.#open.has(id)) this.#open.set(id, { target, waiting: 0, own: 0 });
+  /**
+   * Makes the cursors of all unfinished scans stale, and those of the last finished scan of each target.
+   * @param {{isCertain: boolean}} change `isCertain` is false if the server process may still be the same
+   */
+  markStale({ isCertain }) {
+    // Finished scans come first, so that the limit removes their cursors before those of unfinished scans.
+    for (const [target, last] of this.#lastPages)
+      for (const id of this.#cursorsUpTo(last))
+        remember(this.#stale, id, { target, waiting: 0, own: 0, isUsed: false, isDoubtful: !isCertain });
 
     // The loop also visits the entries that it adds.
     for (const [id, { target }] of this.#open)
       for (const earlier of this.#previous.get(id) ?? [])
         if (!this.#open.has(earlier)) this.#open.set(earlier, { target, waiting: 0, own: 0 });
+
+    // The last page of a finished scan is never doubtful.
+    for (const [target, id] of this.#lastPages)
+      if (!this.#open.has(id)) this.#open.set(id, { target, waiting: 0, own: 0 });
 
     // The most recently returned cursors are added last, so that the limit removes others.
     for (const id of [...this.#open.keys(), ...this.#previous.keys()]) {
@@ -120,6 +147,17 @@ class OpenScans {
     this.#previous.clear();
     this.#lastPages.clear();
     this.#repeats = 0;
+  }
+
+  /**
+   * @param {string} last
+   * @returns {string[]} the cursors that have led to this one, oldest first, and then this one
+   */
+  #cursorsUpTo(last) {
+    const ids = new Set([last]);
+    // The loop also visits the entries that it adds.
+    for (const id of ids) for (const earlier of this.#previous.get(id) ?? []) ids.add(earlier);
+    return [...ids].reverse();
   }
 
   /**
@@ -139,6 +177,11 @@ class OpenScans {
   #restart(id) {
     const position = this.#stale.get(id);
     if (position === undefined) return false;
+
+    // The cursor may be valid and come from another client. So all doubtful cursors together restart only one scan.
+    if (position.isDoubtful)
+      for (const [other, { target, isDoubtful }] of this.#stale)
+        if (isDoubtful && target === position.target) this.#stale.delete(other);
 
     const isRepeat = !takeScan(position) && position.isUsed;
     position.isUsed = true;
