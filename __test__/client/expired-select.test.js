@@ -37,6 +37,18 @@ describe('a select() that expires', () => {
       assert.doesNotMatch(inspect(error), /was not sent/);
     });
 
+  it('with ERR_REDIS_AUTH applies once the login works, also beside a blocking command', async () => {
+    const client = fixture.viaProxy({ username: 'late', password: 'secret', retryStrategy: () => 20 });
+    const error = await client.select(2).catch((reason) => reason);
+    const addUser = fixture.server.cli('ACL', 'SETUSER', 'late', 'on', '>secret', '~*', '+@all');
+    await Promise.all([nextEvent(client, 'ready'), addUser]);
+    await client.set('main', 'v');
+    await Promise.all([client.blpop('none', 1), client.set('beside', 'v')]);
+
+    assert.deepEqual(await usedDatabases(), ['db2']);
+    assert.deepEqual([error.code, error.executed], ['ERR_REDIS_AUTH', 'maybe']);
+  });
+
   it('applies to the writes that are queued behind it', async () => {
     const client = await offlineClient();
     const expired = [];

@@ -1,7 +1,7 @@
 //! The one way to settle a request without its reply.
 
 use super::{Flags, Request};
-use crate::outbox::failure::{AUTH, AUTH_SENT, DEADLINE, DEADLINE_SENT, RETRIES};
+use crate::outbox::failure::ENDS_ONLY_THE_WAIT;
 use crate::replication::LostWrites;
 use crate::resp::{Tape, token};
 use std::borrow::Cow;
@@ -31,10 +31,10 @@ impl Failure<'_> {
         request.flags.remove(Flags::REPLAY);
     }
 
-    /// True if the caller merely stops waiting. `RETRIES_SENT` is left out: that request may be what closes the sockets.
+    /// True if the caller merely stops waiting.
     pub(super) fn ends_only_the_wait(&self) -> bool {
         let (Self::Error(code, _) | Self::ErrorWithReply(code, _)) = self else { return false };
-        [DEADLINE, DEADLINE_SENT, RETRIES, AUTH, AUTH_SENT].contains(code)
+        ENDS_ONLY_THE_WAIT.contains(code)
     }
 
     fn write(&self, request: &mut Request, tape: &mut Tape) {

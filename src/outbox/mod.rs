@@ -39,6 +39,10 @@ pub mod failure {
     pub const NOT_REPLICATED: u32 = 11;
     /// The server refuses the credentials, and the command was sent on an earlier connection.
     pub const AUTH_SENT: u32 = 12;
+
+    /// With these, the caller merely stops waiting. `RETRIES_SENT` is left out: that request may be what closes the
+    /// sockets.
+    pub const ENDS_ONLY_THE_WAIT: [u32; 5] = [DEADLINE, DEADLINE_SENT, RETRIES, AUTH, AUTH_SENT];
 }
 
 /// With more bytes of uncollected replies, reading stops. JavaScript collects all at once; then reading

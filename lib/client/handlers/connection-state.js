@@ -5,6 +5,7 @@
 
 const { BYTES, CHANGES_USER, IDEMPOTENT, SELECT, USER_TIMEOUT } = require('../../commands/delivery');
 const { RedisError } = require('../../errors');
+const { CODES_THAT_END_ONLY_THE_WAIT } = require('../../connection/replies/failures');
 const { ConnectionSetting } = require('../handshake/connection-setting');
 const { changeTracking } = require('../subscriptions/tracking');
 
@@ -24,8 +25,7 @@ const createDatabaseSetting = (core) =>
     name: 'select',
     flags: SELECT,
     isRestoredByAddon: true,
-    // These are the codes of `ends_only_the_wait` in src/dispatcher/failure.rs.
-    staysQueuedAfter: ['ERR_REDIS_DEADLINE', 'ERR_REDIS_MAX_RETRIES', 'ERR_REDIS_AUTH'],
+    staysQueuedAfter: CODES_THAT_END_ONLY_THE_WAIT,
     argumentsOf: (database) => [String(database)],
     current: () => core.router.database,
     onWanted: (database) => core.router.setDatabase(database),

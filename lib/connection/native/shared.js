@@ -75,3 +75,6 @@ exports.FAILURES = {
   NOT_REPLICATED: 11,
   AUTH_SENT: 12
 };
+
+/** The failures with which the caller merely stops waiting. */
+exports.ENDS_ONLY_THE_WAIT = ['DEADLINE', 'DEADLINE_SENT', 'RETRIES', 'AUTH', 'AUTH_SENT'];

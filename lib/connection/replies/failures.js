@@ -1,7 +1,7 @@
 'use strict';
 
 const { AbortError, CommandError, MaxRetriesPerRequestError } = require('../../errors');
-const { FAILURES } = require('../native/shared');
+const { ENDS_ONLY_THE_WAIT, FAILURES } = require('../native/shared');
 
 const NOT_RETRIED = '. The client does not send it again';
 const TOO_LARGE =
@@ -36,6 +36,11 @@ const TYPES = { ERR_REDIS_CLOSED: AbortError, ERR_REDIS_MAX_RETRIES: MaxRetriesP
 const BY_CODE = Object.fromEntries(
   Object.entries(FAILURES).map(([name, code]) => [code, ERRORS[/** @type {keyof typeof FAILURES} */ (name)]])
 );
+
+/** The error codes with which the caller merely stops waiting. The addon then still sends a SELECT. */
+const CODES_THAT_END_ONLY_THE_WAIT = Object.entries(ERRORS)
+  .filter(([name]) => ENDS_ONLY_THE_WAIT.includes(name))
+  .map(([, [code]]) => code);
 
 /**
  * For each error whose message begins with the command and its outcome, the rest of that message.
@@ -93,4 +98,4 @@ function messageWithOutcome(error, command, outcome) {
   return explanation === undefined ? error.message : `${command.toUpperCase()} ${outcome}: ${explanation}`;
 }
 
-module.exports = { commandError, markMayTakeEffect, unsentError };
+module.exports = { CODES_THAT_END_ONLY_THE_WAIT, commandError, markMayTakeEffect, unsentError };
