@@ -144,6 +144,16 @@ inOwnNetwork(network, () => {
       assert.equal(await client.get('n'), '1');
     });
 
+    it('is not reported as answered when the client gives up the connection', async (t) => {
+      const { server, client } = await connected(t, {}, { suspectAfter: 200 });
+      const warnings = [];
+      client.on('warning', ({ message }) => warnings.push(message));
+      await partition(server, client);
+
+      assert.match(warnings.join('\n'), /has not replied/);
+      assert.doesNotMatch(warnings.join('\n'), /replies again/);
+    });
+
     it('never runs after it has failed at its deadline', async (t) => {
       const { server, client } = await connected(t);
       const write = () => client.withOptions({ deadline: 8_000 }).incr('n');

@@ -378,11 +378,11 @@ impl Client {
         let now = self.now();
         let dispatcher = self.dispatcher();
         match dispatcher.connection() {
-            // Nothing is read at the moment.
+            // Nothing is read at the moment. A kept socket is retired too, but its silence has not ended.
             Some(connection)
                 if connection.is_reading_paused()
                     || self.outbox.is_full()
-                    || dispatcher.is_retired() =>
+                    || (dispatcher.is_retired() && dispatcher.kept_connection().is_none()) =>
             {
                 0
             }
