@@ -18,7 +18,7 @@
 //!   twice between two of the client's connections.
 //!
 //! The first two properties have exemptions for known limits of the client, which `Exemption` in [`progress`] lists,
-//! and [`deadlines`] has one more. A run counts the seeds that use each, and fails if there are too many.
+//! and [`deadlines`] has two more. A run counts the seeds that use each, and fails if there are too many.
 
 mod coverage;
 mod deadlines;
@@ -152,6 +152,7 @@ impl<'a> Schedule<'a> {
             self.coverage.awaits_epoch.add(1, has_used(Exemption::AwaitsHigherEpoch));
             self.coverage.late_return.add(1, has_used(Exemption::LateReturn));
             self.coverage.ignores_sentinel.add(1, self.deadlines.has_ignored_sentinel);
+            self.coverage.ignores_single.add(1, self.deadlines.has_ignored_single_sentinel);
         }
         if self.has_missed_master { Ok(()) } else { count }
     }
@@ -221,7 +222,7 @@ fn the_client_makes_progress_through_hours_of_faults() {
         SEEDS,
         &[
             911_095, 916_282, 3_001_310, 5_006_312, 5_006_320, 5_009_116, 5_014_597, 5_017_219,
-            7_000_657,
+            7_000_657, 7_300_800,
         ],
         |seed, runtime| {
             let mut schedule = Schedule::new(seed, runtime, &mut coverage);
