@@ -19,6 +19,8 @@ use std::collections::{HashMap, HashSet};
 const POLLS_PER_LISTING: usize = 10;
 /// Sentinels that can replace their master do so within this time after they regard it as down.
 pub const FAILOVER_MS: Millis = 10_000;
+/// A Sentinel connects to a node at most this often, so it notices the return of a master that much later.
+const RECONNECT_PERIOD_MS: Millis = 1_100;
 /// The only query that a client cannot do without.
 pub(super) const ADDRESS: &str = "get-master-addr-by-name";
 
@@ -38,6 +40,8 @@ pub struct Answer {
     /// The configuration epoch; `None` if `SENTINEL MASTER` is unavailable.
     pub epoch: Option<u64>,
     pub master: MasterState,
+    /// The Sentinel may replace `node`, even if that is back by now.
+    pub may_replace: bool,
     /// The failover that the Sentinel leads; `None` if `SENTINEL MASTER` is unavailable.
     pub leading: Option<Leading>,
     /// The step that the failover has reached before the promotion is announced. A client that has just connected has
@@ -204,6 +208,7 @@ impl Queries {
             node: Some(node),
             epoch: details.get("config-epoch").and_then(|epoch| epoch.parse().ok()),
             master: if is_hidden { MasterState::Hidden } else { master_state(details) },
+            may_replace: node_address(details).as_ref() == Some(&master) && may_replace(details),
             leading: leading(details),
             step: is_promoting(details).then(|| promotion_step(details, replicas)),
             others: Vec::new(),
@@ -283,6 +288,24 @@ fn master_state(master: &HashMap<String, String>) -> MasterState {
         None if has_replied && !has_flag(master, "disconnected") => MasterState::Working,
         _ => MasterState::Failing,
     }
+}
+
+/// True during an election, and if the Sentinel has just declared its master down, or will before it connects again.
+fn may_replace(master: &HashMap<String, String>) -> bool {
+    let time = |field| master.get(field).and_then(|it| it.parse::<Millis>().ok()).unwrap_or(0);
+    let state = master_state(master);
+    let is_away = state == MasterState::Failing || time("last-ping-sent") > RECONNECT_PERIOD_MS;
+
+    // After a switch, the new master has no run id, and is disconnected until the Sentinel's next attempt is due.
+    let is_new = master.get("runid").is_some_and(String::is_empty);
+    let shortest_absence = if is_new { RECONNECT_PERIOD_MS } else { 0 };
+    let critical_absence =
+        time("down-after-milliseconds").saturating_sub(RECONNECT_PERIOD_MS).max(shortest_absence);
+    let is_due =
+        is_away && state != MasterState::Lost && time("last-ok-ping-reply") >= critical_absence;
+
+    let has_replicas = master.get("num-slaves").is_none_or(|count| count != "0");
+    has_replicas && (is_due || has_flag(master, "failover_in_progress"))
 }
 
 /// The failover in the reply to `SENTINEL MASTER`.
@@ -444,6 +467,21 @@ mod tests {
             ("runid abc flags s_down,master s-down-time 10000", MasterState::Lost),
         ] {
             assert_eq!(master_state(&fields(&array(reply))), state, "{reply}");
+        }
+    }
+
+    #[test]
+    fn a_master_may_be_replaced_if_it_has_been_away_but_not_if_it_is_new_or_alone() {
+        for (reply, expected) in [
+            ("runid abc flags master last-ok-ping-reply 900", false),
+            ("runid abc flags master,disconnected last-ok-ping-reply 900", true),
+            ("runid abc flags master,disconnected last-ok-ping-reply 900 num-slaves 0", false),
+            ("runid  flags master,disconnected last-ok-ping-reply 900", false),
+            ("runid  flags master,disconnected last-ok-ping-reply 1100", true),
+            ("runid  flags master,failover_in_progress last-ok-ping-reply 0", true),
+        ] {
+            let master = fields(&array(&format!("down-after-milliseconds 1000 {reply}")));
+            assert_eq!(may_replace(&master), expected, "{reply}");
         }
     }
 

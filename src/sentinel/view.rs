@@ -139,6 +139,7 @@ impl Sentinel {
                 self.outdated = Some(Outdated { answer: answer.clone(), until });
                 answer.step = None;
                 answer.node = Some(to.clone());
+                answer.may_replace = false;
                 // The event does not tell the epoch.
                 answer.epoch = None;
             }
@@ -379,6 +380,11 @@ impl View {
     pub fn majority_reports(&self, node: &Address) -> bool {
         self.reachable().filter(|sentinel| sentinel.reports(node)).count() * 2
             > self.reachable().count()
+    }
+
+    /// True if a Sentinel may replace this master, even if it works.
+    pub fn may_replace(&self, node: &Address) -> bool {
+        self.answers().any(|answer| answer.may_replace && answer.node.as_ref() == Some(node))
     }
 
     /// True if all reachable Sentinels report this node.

@@ -66,6 +66,7 @@ impl Machine {
         }
 
         self.check_connection(now, silent);
+        self.check_election(now);
         self.check_failover(now);
         self.check_provisional(now);
     }

@@ -13,6 +13,7 @@
 mod calls;
 mod connection;
 mod early;
+mod election;
 mod events;
 mod failover;
 mod health;
@@ -38,6 +39,7 @@ use crate::session::actions::{Action, Purpose};
 use crate::time::{Millis, timeout_with_rtt};
 use connection::{AddressCheck, AddressPoll};
 use early::Provisional;
+use election::ElectionWait;
 use failover::Failover;
 use retry::Retries;
 use silence::Silence;
@@ -86,6 +88,8 @@ struct ConnectionState {
     resume_at: Option<Millis>,
     /// Until this time, writes wait for Sentinels that have not replied yet, because one may be leading a failover.
     await_sentinels_until: Millis,
+    /// Writes wait, because this master has returned so late that the Sentinels may still replace it.
+    election_wait: Option<ElectionWait>,
     next_heartbeat: Millis,
     silence: Silence,
     address_poll: Option<AddressPoll>,
@@ -120,6 +124,8 @@ pub struct Machine {
     pending_sentinels: BTreeSet<SentinelId>,
     /// Sentinels about which a warning was emitted, until they reply again.
     unreachable_sentinels: BTreeSet<SentinelId>,
+    /// When the last [`ElectionWait`] began. It is cleared if the Sentinels have then kept the master.
+    election_wait_since: Option<Millis>,
     failover: Option<Failover>,
     provisional: Option<Provisional>,
     report: Option<FailoverReport>,
@@ -208,6 +214,7 @@ impl Machine {
             ),
             (holds_for_failover, Gate::Reads),
             (self.awaits_sentinels() && now < connection.await_sentinels_until, Gate::Reads),
+            (connection.election_wait.is_some(), Gate::Reads),
             (connection.silence.holds_writes(), Gate::Reads),
             (self.provisional.is_some(), Gate::Provisional),
         ];

@@ -29,6 +29,11 @@ impl Retries {
     pub(super) fn connected(&mut self) {
         (self.attempts, self.failures) = (0, 0);
     }
+
+    /// True if an attempt has failed after the loss of a connection. At the start, two attempts must have failed.
+    pub(super) fn is_outage(&self) -> bool {
+        self.failures > 1
+    }
 }
 
 impl Machine {

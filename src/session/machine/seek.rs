@@ -276,6 +276,7 @@ impl Machine {
             trust.last_node().is_none() && view.answer_of(id).is_some_and(shows_failover)
         });
         let awaits_sentinels = self.policy.follows_early && self.awaits_sentinels();
+        let election_wait = self.begin_election_wait(now, &node);
         self.abandon_unless(&node);
 
         let before = self.connection.take().map(|connection| connection.node);
@@ -292,6 +293,7 @@ impl Machine {
             } else {
                 0
             },
+            election_wait,
             next_heartbeat: now + self.policy.heartbeat,
             silence: Silence::default(),
             address_poll: None,

@@ -5,6 +5,7 @@
 //!
 //! | event | action |
 //! |---|---|
+//! | the master is back after an outage, but a Sentinel may still replace it | hold writes for a short time (`election.rs`) |
 //! | `+failover-state-select-slave`, or `+try-failover` if a Sentinel's round trip exceeds 50 ms | hold writes |
 //! | `+selected-slave` | poll that replica, at first every 5 ms, and use it once it is a master |
 //! | a Sentinel other than the leader reports the new master with a higher epoch | confirm the promotion |

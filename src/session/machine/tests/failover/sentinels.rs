@@ -155,6 +155,7 @@ impl World<'_> {
 
         let mut answer = Answer {
             master,
+            may_replace: master == MasterState::Failing || (it.is_leading && it.step.is_some()),
             leading: Some(if it.is_leading { Leading::Failover } else { Leading::Nothing }),
             step: it.step.clone().filter(|_| it.is_leading),
             ..reporting(node(it.master), it.epoch)

@@ -4,8 +4,9 @@ use super::{Gate, Harness, leads, node, refused, reporting};
 use crate::client::Input;
 use crate::connection::Role;
 use crate::dispatcher::FailoverStatus;
+use crate::error::Error;
 use crate::outbox::Step;
-use crate::sentinel::{Leading, PeerReport, SentinelEvent};
+use crate::sentinel::{Answer, Leading, PeerReport, SentinelEvent};
 use crate::session::actions::Action;
 use crate::tests::support::reports;
 
@@ -116,4 +117,61 @@ fn writes_wait_for_a_selected_replica_until_the_hold_limit() {
     }
     harness.finds(2, Role::Master); // It may be promoted at any time.
     assert!(harness.uses(2) && !harness.holds());
+}
+
+/// A client that has connected to node 1 again, while Sentinel 2 may replace that.
+fn reconnected(was_away: bool) -> Harness {
+    let mut harness = Harness::serving();
+    harness.answer(2, Answer { may_replace: true, ..reporting(1, 5) });
+    assert!(!harness.holds(), "an established connection is not affected");
+    harness.input(Input::ConnectionClosed(1, "reset".into()));
+    harness.answer(0, reporting(1, 5));
+    if was_away {
+        let generation = harness.dialled(1).expect("it is dialled");
+        harness.input(Input::DialFailed(generation, Error::timed_out("connecting")));
+        harness.run_for(500);
+        harness.answer(0, reporting(1, 5));
+    }
+    harness.finds(1, Role::Master);
+    harness
+}
+
+#[test]
+fn a_master_that_returns_late_gets_writes_once_it_is_sure_to_stay() {
+    assert!(!reconnected(false).holds());
+
+    let mut harness = reconnected(true);
+    harness.run_for(1_000);
+    assert!(harness.holds());
+    harness.answer(2, reporting(1, 5));
+    harness.run_for(10);
+    assert!(!harness.holds());
+}
+
+#[test]
+fn the_wait_for_an_election_ends_with_a_promotion_or_its_limit() {
+    let mut harness = reconnected(true);
+    harness.event(2, SentinelEvent::Promoting(node(2)));
+    harness.finds(2, Role::Master);
+    assert!(harness.uses(2) && !harness.holds());
+
+    let mut harness = reconnected(true);
+    harness.run_for(1_510);
+    assert!(!harness.holds());
+}
+
+#[test]
+fn the_wait_for_an_election_does_not_begin_again_with_each_connection() {
+    let mut harness = reconnected(true);
+    let current = harness.machine.generation;
+    harness.run_for(1_100);
+    harness.input(Input::ConnectionClosed(current, "reset".into()));
+    harness.answer(0, reporting(1, 5));
+    let generation = harness.dialled(1).expect("it is dialled");
+    harness.input(Input::DialFailed(generation, Error::timed_out("connecting")));
+    harness.run_for(500);
+    harness.answer(0, reporting(1, 5));
+    harness.finds(1, Role::Master);
+    harness.run_for(10);
+    assert!(harness.uses(1) && !harness.holds());
 }
