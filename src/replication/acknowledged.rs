@@ -1,6 +1,7 @@
 //! Counts acknowledged writes by replication offset, so that a failover can report how many the next master lacks.
 //!
 //! Only counts are kept. Old counts are merged, which bounds the memory and can only make the result too high.
+//! After a crash, the last writes have no offset yet, so they count as lost even if the next master has them.
 
 use super::{Position, Replicated, UNKNOWN_OFFSET};
 use crate::time::Millis;

@@ -5,7 +5,8 @@
 //! unacknowledged then has not run, and never will. This also holds if a proxy sends the FIN.
 //!
 //! No FIN comes while the server's TCP waits to retransmit a reply. That is also so if only the client's delayed
-//! acknowledgement of the last reply was dropped, as is usual for a busy connection.
+//! acknowledgement of the last reply was dropped, as is usual for a busy connection. Linux delays that acknowledgement
+//! by up to 40 ms. The check also fails if the server or a proxy has already closed the old connection.
 
 use crate::client::Client;
 use crate::connection::{Connection, close_other};
