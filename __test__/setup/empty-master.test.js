@@ -38,7 +38,7 @@ async function assertRefused(site, reason, command = './servers.sh install') {
 
 async function assertNotRetried(site, { data }) {
   await site.sh(`ssh ${MASTER} truncate -s -15 ${data}/dump.rdb`);
-  await assertRefused(site, /install failed on 10\.0\.0\.11/);
+  await assertRefused(site, /will not start at boot until .*install failed on 10\.0\.0\.11/);
   assert.equal(
     await site.sh(`ssh ${MASTER} find /run/retried /run/at-boot -name redis -o -name redis-node`),
     ''

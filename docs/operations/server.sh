@@ -53,8 +53,16 @@ setting() { sed -n "s/^$2 //p" "$1" | tr -d '"' | tail -n 1; } # FILE NAME
 unit_of() { if [ "$1" = redis ]; then echo redis-node; else echo redis-watch; fi; }
 
 # systemd and Docker repeat a failed start, so they would start an empty node as soon as a damaged file is removed. A
-# master must not start at boot either, because its replicas would copy it.
-cancel_start() { if starts_as_master; then control disable redis; else control stop redis; fi; }
+# master must not start at boot either, because its replicas would copy it. This server's Sentinel cannot tell whether the
+# master has been replaced, because its file may be out of date.
+cancel_start() {
+  if starts_as_master; then
+    control disable redis
+    echo "This node will not start at boot until ./servers.sh install has succeeded." >&2
+  else
+    control stop redis
+  fi
+}
 
 # The node's unit has no time limit for its start, so this waits for longer only while the node loads its data.
 start_unit() { # redis|sentinel
