@@ -6,7 +6,7 @@ mkdir -p /run/retried /run/at-boot
 
 case $* in
 # A container of stand-in.sh is never restarted while it runs.
-'inspect --format {{.RestartCount}} redis') echo 0 && exit ;;
+'inspect --format {{.RestartCount}} redis' | 'inspect --format {{.RestartCount}} one-off') echo 0 && exit ;;
 enable*--now* | 'compose up'*) touch "/run/retried/$name" "/run/at-boot/$name" ;;
 enable*) touch "/run/at-boot/$name" ;;
 disable*--now* | 'compose stop'*) rm -f "/run/retried/$name" "/run/at-boot/$name" ;;

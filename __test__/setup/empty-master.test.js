@@ -155,12 +155,19 @@ it('servers.sh install with Docker Compose', { skip: noSite }, async (t) => {
   const { site, check } = await stoppedSite(t, COMPOSE);
 
   await check('starts a master without a snapshot if no node saves', async () => {
-    await site.sh(`ssh ${MASTER} rm ${data}/dump.rdb
+    const output = await site.sh(`ssh ${MASTER} rm ${data}/dump.rdb
       for host in ${SERVERS.join(' ')}; do
         ssh $host sed -i /^save/d ${INSTALLED}/redis/redis.conf
         echo 's,--pidfile /data/redis.pid,& --save "",' | ssh $host sed -i -f - ${INSTALLED}/compose.yaml
       done
       ./servers.sh install`);
+    assert.doesNotMatch(output, /Container/, "Compose's status lines would hide the script's own");
+  });
+
+  // This container stays for the remaining checks too.
+  await check('starts a node although a container of docker compose run is open', async () => {
+    await site.sh(`ssh ${MASTER} touch /run/redis.one-off; ./servers.sh install ${MASTER}`);
+    assert.equal(await site.sh(`cli -h ${MASTER} get last`), 'write');
   });
 
   await site.sh(`sed -i 's/^TIMEOUT_SECONDS=.*/TIMEOUT_SECONDS=1/' */verify.sh`);

@@ -95,8 +95,15 @@ dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)
   # Compose does not notice a container that ends at once.
   (start "$name" unshare --mount docker container "$name") || true
   ;;
-'docker compose run --rm -T --env REDISCLI_AUTH --entrypoint env redis '*) exec unshare --mount docker container redis "${@:10}" ;;
-'docker compose ps --quiet --status running'*) ! is_running "$name" || echo "$name" ;;
+'docker compose run --rm -T --env REDISCLI_AUTH --entrypoint env redis '*)
+  [ "${COMPOSE_PROGRESS:-}" = quiet ] || echo 'Container redis-redis-run Created' >&2
+  exec unshare --mount docker container redis "${@:10}"
+  ;;
+'docker compose ps --quiet'*)
+  ! is_running "$name" || echo "$name"
+  # The file stands for an open container of `docker compose run`, which Compose lists only with --status.
+  [ "$4" != --status ] || [ ! -e "/run/$name.one-off" ] || echo one-off
+  ;;
 'docker compose stop'*) stop "$name" ;;
 'docker compose down --volumes') rm -r /run/redis-data ;;
 'docker container'*)

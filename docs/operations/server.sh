@@ -78,6 +78,11 @@ start_unit() { # redis|sentinel
   done
 }
 
+# With --status, Compose 2.24.6 and later also list the temporary containers of `docker compose run`.
+running_container() { # redis|sentinel
+  docker compose ps --quiet --status running "$1" | grep -xF -e "$(docker compose ps --quiet "$1")" || true
+}
+
 start_container() { # redis|sentinel [OPTION]
   [ "$1" != redis ] || is_node_container_new=true
   docker compose up --detach ${2:+"$2"} "$1"
@@ -91,7 +96,7 @@ control() { # start|stop|restart|disable|is-running redis|sentinel
     start) control is-running "$2" || start_container "$2" ;;
     stop | disable) docker compose stop "$2" ;;
     restart) start_container "$2" --force-recreate ;;
-    is-running) [ -n "$(docker compose ps --quiet --status running "$2")" ] ;;
+    is-running) [ -n "$(running_container "$2")" ] ;;
     esac
   else
     case $1 in
@@ -110,7 +115,7 @@ state_of() { if control is-running "$1"; then echo running; else echo stopped; f
 # container that Docker has not had to restart is still in the delay after an earlier crash.
 has_container_failed() {
   $is_node_container_new && sockets=$(ss -Hltn "sport = :$TLS_PORT") && [ -z "$sockets" ] || return 1
-  container=$(docker compose ps --quiet --status running redis)
+  container=$(running_container redis)
   [ -z "$container" ] || [ "$(docker inspect --format '{{.RestartCount}}' "$container")" != 0 ]
 }
 
@@ -927,6 +932,8 @@ load_settings() {
   PACKAGE=$(basename "$PROGRAM")
   CLI=${PACKAGE%-server}-cli
   if uses_compose; then
+    # Compose 5 would print two lines for each temporary container. Errors are still printed.
+    export COMPOSE_PROGRESS=quiet
     OWNER=999 CA_FILE=/etc/redis/tls/ca.crt
   else
     OWNER=$ACCOUNT CA_FILE=$PWD/redis/tls/ca.crt
