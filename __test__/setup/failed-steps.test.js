@@ -31,11 +31,13 @@ it('servers.sh waits for a node that loads, but not for one that hangs', { skip:
   assert.match(await site.sh(`timeout 60 ./servers.sh restart ${LAST}`, 1), /has not told systemd/);
 });
 
-for (const { name, option, data, nodePid, sentinelPid } of SUPERVISORS) {
+for (const { name, option, data, nodeFolder, nodePid, sentinelPid } of SUPERVISORS) {
   /** For a decision that the scripts make in the same way under both supervisors. */
   const itShared = option ? itRepeats : it;
   /** A folder takes the name of the node's temporary file. */
   const preventSaving = (host) => `ssh ${host} 'mkdir ${data}/temp-$(cat ${nodePid}).rdb'`;
+  const include = (host, line) =>
+    `ssh ${host} 'cd ${INSTALLED}/redis; echo ${line} > own.conf; echo include ${nodeFolder}/own.conf >> redis.conf'`;
   const processIds = (site, hosts) =>
     site.sh(hosts.map((host) => `ssh ${host} cat ${nodePid} ${sentinelPid}`).join('\n'));
 
@@ -116,15 +118,22 @@ for (const { name, option, data, nodePid, sentinelPid } of SUPERVISORS) {
       assert.equal(await processIds(site, [FIRST]), before);
     });
 
-    it('empties only one replica if the backup has an old password', { skip: noSite }, async (t) => {
+    it('empties only one replica if the backup is outdated, and keeps copies', {
+      skip: noSite
+    }, async (t) => {
       const site = await Site.installed(t, option);
-      await site.sh(`${write(FIRST)}; ./servers.sh backup; ./servers.sh restore ${LAST}`);
+      // This replica has its data under two names: that in redis.conf, and that in an included file.
+      await site.sh(`${write(FIRST)}; cli -h ${SECOND} save
+        ${include(SECOND, 'dbfilename own.rdb')}; ./servers.sh restart ${SECOND}
+        ssh ${SECOND} cp ${data}/dump.rdb ${data}/copy.rdb`);
+      await site.sh(`./servers.sh backup; ./servers.sh restore ${LAST}`);
       assert.equal(await site.sh(`cli -h ${LAST} get last`), 'write');
 
       await site.sh(`cli -h ${FIRST} acl setuser replication resetpass '>newer'
         ssh ${SECOND} "sed -i 's/^SYNC_TIMEOUT_SECONDS=.*/SYNC_TIMEOUT_SECONDS=3/' ${INSTALLED}/server.sh"`);
       assert.match(await site.sh(`./servers.sh restore ${SECOND} ${LAST}`, 1), ENDED);
       assert.equal(await site.sh(`cli -h ${SECOND} exists last; cli -h ${LAST} exists last`), '0 1');
+      assert.equal(await site.sh(`ssh ${SECOND} 'ls ${data}/*.rdb'`), `${data}/copy.rdb`);
     });
 
     it('leaves a file that root has added readable for Redis', { skip: noSite }, async (t) => {

@@ -26,12 +26,16 @@ const AS_OPERATOR = 'set -a; . ./app.env; . ./operator.env;';
 /** Clients have the same CPU priority as the servers of stand-in.sh, because a starved client sees a failover too late. */
 const PRIORITY_NODE = 'nice -n -15 node';
 
-/** The option of `setup` for each supervisor, and where its stand-in keeps the data and the process ids. */
+/**
+ * The option of `setup` for each supervisor, where its stand-in keeps the data and the process ids, and the path under
+ * which the node sees the folder of its redis.conf.
+ */
 const SUPERVISORS = [
   {
     name: 'systemd',
     option: '',
     data: '/var/lib/redis-node',
+    nodeFolder: '/etc/jambonz-redis/redis',
     nodePid: '/run/redis-node.pid',
     sentinelPid: '/run/redis-watch.pid'
   },
@@ -39,6 +43,7 @@ const SUPERVISORS = [
     name: 'Docker Compose',
     option: '--compose',
     data: '/run/redis-data',
+    nodeFolder: '/etc/redis',
     nodePid: '/run/redis.pid',
     sentinelPid: '/run/sentinel.pid'
   }

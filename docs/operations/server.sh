@@ -847,11 +847,15 @@ restart() {
   wait_for_both
 }
 
-# The node's folder may have other files too.
+locate_data() { # configured|current
+  locate_snapshot "$1"
+  log=$($1 appendfilename appendonly.aof) log_folder=$($1 appenddirname appendonlydir)
+}
+
+# Deletes the files that locate_data has found. The node's folder may have other files too.
 delete_data() {
-  locate_snapshot configured
-  log=$(configured appendfilename appendonly.aof)
-  rm -f "/$data/$snapshot" "/$data/$log" "/$data/$(configured appenddirname appendonlydir)/$log".*
+  # shellcheck disable=SC2016 # expanded by the inner shell
+  tool sh -c 'rm -f "$1" "$2" "$3".*' sh "/$data/$snapshot" "/$data/$log" "/$data/$log_folder/$log" </dev/null
 }
 
 restore_configuration() {
@@ -860,11 +864,15 @@ restore_configuration() {
   done
   # A master that starts without data would erase its replicas.
   master=$(grep '^replicaof ' redis/redis.conf) || refuse "This node is the master. Run redis-native failover first."
+  # Only the running node knows the names that an included file sets.
+  locate_data current
   control stop redis
   control stop sentinel
   { grep -v '^replicaof ' redis/redis.conf.backup && echo "$master"; } >redis/redis.conf
   cat sentinel/sentinel.conf.backup >sentinel/sentinel.conf
-  if uses_compose; then docker compose down --volumes; else delete_data; fi
+  delete_data
+  locate_data configured
+  delete_data
   start_both
   wait_for_both
 }
