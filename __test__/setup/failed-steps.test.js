@@ -136,13 +136,16 @@ for (const { name, option, data, nodeFolder, nodePid, sentinelPid } of SUPERVISO
       assert.equal(await site.sh(`ssh ${SECOND} 'ls ${data}/*.rdb'`), `${data}/copy.rdb`);
     });
 
-    it('leaves a file that root has added readable for Redis', { skip: noSite }, async (t) => {
+    it('leaves files and folders of root readable for Redis', { skip: noSite }, async (t) => {
       const site = await Site.installed(t, option);
-      const seenByNode = option ? '/etc/redis' : `${INSTALLED}/redis`;
-      await site.sh(`ssh ${LAST} 'cd ${INSTALLED}/redis; echo hz 11 > own.conf
-          echo include ${seenByNode}/own.conf >> redis.conf'
-        ./servers.sh install ${LAST}; ./servers.sh restart ${LAST}`);
+      await site.sh(`${include(LAST, 'hz 11')}
+        ssh ${LAST} 'cd ${INSTALLED}; chown 0:0 redis sentinel; chmod 755 redis sentinel'
+        ssh ${SECOND} 'cd ${INSTALLED}; chown 0:$(stat -c %u redis) redis; chmod 770 redis'
+        ./servers.sh install ${SECOND} ${LAST}; ./servers.sh restart ${LAST}`);
       assert.equal(await site.sh(`cli -h ${LAST} config get hz`), 'hz 11');
+
+      // Redis can enter this folder through its group, so it keeps its owner.
+      assert.equal(await site.sh(`ssh ${SECOND} stat -c %u ${INSTALLED}/redis`), '0');
     });
 
     it('keeps the files private if the folder has lost its modes', { skip: noSite }, async (t) => {

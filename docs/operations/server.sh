@@ -441,6 +441,8 @@ END
 # added, keeps its mode, because Redis could not read it otherwise. Its folder protects it.
 make_private() { # FOLDER
   [ ! -f "$1/compose.yaml" ] || chmod 600 "$1/compose.yaml"
+  # The next command would lock Redis out of a folder of root. Redis may run as another user than OWNER.
+  for kind in redis sentinel; do chown --from=0:0 --reference="$1/$kind/$kind.conf" "$1/$kind"; done
   chmod o= "$1/redis" "$1/sentinel"
   # A running server's temporary file may vanish meanwhile.
   find -H "$1/redis" "$1/sentinel" -user "$OWNER" ! -type l -exec chmod -f u=rwX,go= {} + || true
