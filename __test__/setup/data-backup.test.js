@@ -20,12 +20,37 @@ async function assertRoundTrip(site, master, replica) {
   await site.until(`cli -h ${replica} get key`, /^saved$/);
 }
 
+async function assertAppendOnlyOptionIsRefused(site) {
+  const editStart = (command) => `ssh ${FIRST} "sed -i '${command}' /etc/jambonz-redis/compose.yaml"`;
+  await site.sh(`cli -h ${FIRST} set key later; ${editStart('s,--pidfile,--appendonly yes &,')}`);
+  assert.match(await site.sh(RESTORE, 1), /Nothing was changed.* has --appendonly yes/);
+  assert.equal(await site.sh(`cli -h ${FIRST} get key; cli -h ${SECOND} get key`), 'later later');
+
+  await site.sh(`${editStart('s,--appendonly yes ,,')}
+    cli -h ${FIRST} config set appendonly yes; cli -h ${FIRST} config rewrite`);
+}
+
+async function assertIncludedAppendOnlyIsReported(site) {
+  const included = '/etc/jambonz-redis/redis/own.conf';
+  await site.sh(`cli -h ${FIRST} set key later; cli -h ${FIRST} config set appendonly yes
+    ssh ${FIRST} 'echo appendonly yes > ${included}; echo include ${included} >> ${CONFIGURATION}'`);
+  await site.until(`cli -h ${FIRST} info persistence`, /aof_rewrite_in_progress:0 aof_rewrite_scheduled:0/);
+  assert.match(await site.sh(RESTORE, 1), /Nothing was restored.* appendonly yes/);
+
+  // The operator follows the first half of the advice, and tries again. That line must stay.
+  await site.sh(`ssh ${FIRST} "sed -i '/^appendonly /d; /^include /i appendonly yes' ${CONFIGURATION}"`);
+  assert.match(await site.sh(RESTORE, 1), /Nothing was restored/);
+  assert.equal(await site.sh(`cli -h ${FIRST} get key`), 'later');
+
+  await site.sh(`ssh ${FIRST} sed -i /^include/d ${CONFIGURATION}`);
+}
+
 for (const { name, option, data } of SUPERVISORS) {
   /** For a decision that the scripts make in the same way under both supervisors. */
   const itShared = option ? itRepeats : it;
 
   describe(`backup-data and restore-data with ${name}`, { concurrency: ONE_PER_CORE }, () => {
-    it('follow dir and dbfilename, or refuse', { skip: noSite }, async (t) => {
+    it('follow dir, dbfilename and appendonly, or refuse', { skip: noSite }, async (t) => {
       const site = await Site.installed(t, option);
       const moveFolder = option
         ? 'sed -i "s,--dir /data,&/moved," /etc/jambonz-redis/compose.yaml'
@@ -35,6 +60,14 @@ for (const { name, option, data } of SUPERVISORS) {
           ${moveFolder}; echo dbfilename \\"my data.rdb\\" >> ${CONFIGURATION}'
         ./servers.sh install`);
       await assertRoundTrip(site, FIRST, SECOND);
+
+      // Each of these ends by following the advice of the message.
+      await (option ? assertAppendOnlyOptionIsRefused : assertIncludedAppendOnlyIsReported)(site);
+      await site.sh(RESTORE);
+      assert.equal(
+        await site.sh(`cli -h ${FIRST} get key; cli -h ${FIRST} config get appendonly`),
+        'saved appendonly yes'
+      );
 
       await site.sh(`ssh ${FIRST} 'echo dbfilename next.rdb >> ${CONFIGURATION}'`);
       assert.match(await site.sh(RESTORE, 1), /Nothing was changed.* another dir or dbfilename/);

@@ -210,10 +210,12 @@ wait_for_data() {
 
 # --- the node's files --------------------------------------------------------------------------------------
 
+start_option() { start_of_node | sed -n "s/.*--$1[-\"',; ]*\([^]\"',; ]*\).*/\1/p"; } # NAME
+
 # Prints the value that the node gets at its next start.
 configured() { # NAME [DEFAULT]
   value=
-  if uses_compose; then value=$(start_of_node | sed -n "s/.*--$1[-\"',; ]*\([^]\"',; ]*\).*/\1/p"); fi
+  if uses_compose; then value=$(start_option "$1"); fi
   [ -n "$value" ] || value=$(setting redis/redis.conf "$1" | sed "s/^[ ']*//; s/[ ']*\$//")
   echo "${value:-${2:-}}"
 }
@@ -893,6 +895,11 @@ send_data() {
 }
 
 receive_data() {
+  # The node would ignore the snapshot. Without an append-only file, it would also start empty, and erase its replicas.
+  if uses_compose && [ "$(start_option appendonly)" = yes ]; then
+    refuse "The start command in $FOLDER/compose.yaml has --appendonly yes, so the node would ignore the snapshot. On this server, remove that option, and turn the setting on with CONFIG SET appendonly yes and CONFIG REWRITE instead."
+  fi
+
   locate_snapshot configured
   next_file=$(in_data 'pwd -P' </dev/null || true)/$snapshot
   locate_snapshot current
@@ -927,6 +934,11 @@ load_data() {
   sed -i 's/^appendonly yes/appendonly no/' redis/redis.conf
   control start redis
   wait_for_data
+  if [ "$(current appendonly)" = yes ]; then
+    # The advice is safe only if redis.conf has the setting.
+    [ "$append_only" != yes ] || sed -i 's/^appendonly no/appendonly yes/' redis/redis.conf
+    fail "Nothing was restored, because the node has started with appendonly yes, and has ignored the snapshot. Put the line \"appendonly yes\" into redis.conf, remove it from the start command and from included files, and run ./servers.sh restore-data again."
+  fi
   if [ "$append_only" = yes ]; then
     [ "$(query_node CONFIG SET appendonly yes) $(query_node CONFIG REWRITE)" = 'OK OK' ] ||
       fail "The data is restored, but appendonly is still off on this node."
