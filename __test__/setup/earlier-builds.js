@@ -21,7 +21,9 @@ const COMMITS = [
   '74219117c44f75be305acc8bbc0b1e1749b30ff8',
   '039b8552966e8653a26d909b5a8e47f79704e08b',
   'a90f1cbc769142744f9c9aafd93e0d62253cae1c',
-  '10ee9b3cc5dbc1f59d2c41f8f6d9455a1f146d37'
+  '10ee9b3cc5dbc1f59d2c41f8f6d9455a1f146d37',
+  '8281216ee50941cc5989c17bfd0e378a1cb8ac65',
+  'e2af1d13f31e263ae0591a8366618771067d2dd3'
 ];
 
 /** @type {Map<string, string>} the folder of each commit that has been unpacked */
