@@ -12,7 +12,9 @@ const { template } = require('../../cli/setup/template');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 
 const DOWN_AFTER_MS = 3000;
-const [FUNCTIONS] = /^start_of_node\(\).*?^has_restart_delay\(\).*?^}$/ms.exec(template('server.sh'));
+const FUNCTIONS = template('server.sh')
+  .match(/^(?:start_of_node|has_restart_delay)\(\).*?^}$/gms)
+  .join('\n');
 const SERVER = 'redis-server /etc/redis/redis.conf';
 const AT_ONCE = 'command: /etc/redis/redis.conf';
 const WAIT_FOR_FILE = 'until test -e /etc/redis/redis.conf; do sleep 5; done';

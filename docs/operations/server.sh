@@ -12,9 +12,20 @@
 #   restore          restarts a replica with the saved files and without data, and waits until it has the master's
 #   stop-sentinel
 #   start-sentinel   starts the Sentinel with TLS if the data node replicates with TLS
-# redis-node.service uses hand-over. servers.sh uses status, check-replies, is-master, master-replies, is-ahead,
-# take-over, send-data, receive-data and load-data, and install --checked-later, which leaves it to check-replies whether
-# the Sentinels reach this server.
+#
+# The other actions are internal. redis-node.service uses hand-over, and servers.sh uses the rest:
+# - status, master-replies and is-ahead report facts, from which servers.sh decides whether a node may start.
+# - take-over promotes this server's replica if it has the newest data of a lost master.
+# - check-replies checks that this Sentinel reaches the other servers. install --checked-later leaves that check to it.
+# - is-master, send-data, receive-data and load-data are the steps of backup-data and restore-data.
+#
+# For maintainers: this script acts on one server, and servers.sh compares the servers. It is one file, because install
+# copies files one by one, and systemd may run it meanwhile. The shared functions come first, then a section for each
+# group of actions. Relative paths such as redis/redis.conf name the uploaded files in an action that starts with
+# in_upload, until it runs `cd $FOLDER`. In all other actions, they name the installed files.
+# - A new action gets a function in its section, and a row in the table at the end of this file. Describe it above. If it
+#   is for operators, also add it to the usage in that table, and to servers.sh as the opening comment there says.
+# - A new status fact is printed by print_status, and listed in the comment of that function. servers.sh reads it.
 set -eu
 FOLDER=/etc/jambonz-redis
 MIN_VERSION=6.2
@@ -47,6 +58,61 @@ uses_compose() { [ -f compose.yaml ]; }
 is_installed() { [ -d $FOLDER/redis ]; }
 is_at_least() { printf '%s\n' "$2" "$1" | sort -VC; } # VERSION MINIMUM
 setting() { sed -n "s/^$2 //p" "$1" | tr -d '"' | tail -n 1; } # FILE NAME
+
+# --- reading the configuration -----------------------------------------------------------------------------
+
+# Prints the entrypoint and the command of the service redis, which may come from a YAML anchor, with ";" between lines.
+start_of_node() {
+  tr -d '\r' <compose.yaml | awk '
+    function anchored(path, suffix,  name) {
+      for (name in anchors) if (text[path] ~ "[*]" name "[^A-Za-z0-9_-]" && text[anchors[name] suffix]) return anchors[name] suffix
+    }
+    function value(key,  path) {
+      path = text["/services/redis/" key] ? "/services/redis/" key : anchored("/services/redis/<<", "/" key)
+      return text[anchored(path, "")] text[path]
+    }
+    { sub(/(^|[ \t])#.*/, "") }
+    $1 ~ /:$/ {
+      indent = match($0, /[^ ]/)
+      while (depth && indents[depth] >= indent) depth--
+      paths[depth + 1] = paths[depth + 0] "/" substr($1, 1, length($1) - 1)
+      indents[++depth] = indent
+      if ($2 ~ /^&/) anchors[substr($2, 2)] = paths[depth]
+    }
+    { for (n = 1; n <= depth; n++) text[paths[n]] = text[paths[n]] $0 ";" }
+    END { print value("entrypoint") value("command") }'
+}
+
+start_option() { start_of_node | sed -n "s/.*--$1[-\"',; ]*\([^]\"',; ]*\).*/\1/p"; } # NAME
+
+# Prints the value that the node gets at its next start.
+configured() { # NAME [DEFAULT]
+  value=
+  if uses_compose; then value=$(start_option "$1"); fi
+  [ -n "$value" ] || value=$(setting redis/redis.conf "$1" | sed "s/^[ ']*//; s/[ ']*\$//")
+  echo "${value:-${2:-}}"
+}
+
+has_save_setting() { grep -q '^save ' redis/redis.conf || { uses_compose && start_of_node | grep -q -e --save; }; }
+
+starts_as_master() { ! grep -qiE '^ *(replica|slave)of ' redis/redis.conf; }
+
+own_address() { echo "$(setting redis/redis.conf replica-announce-ip) $(setting redis/redis.conf replica-announce-port)"; }
+node_address() { own_address | tr ' ' :; }
+sentinel_setting() { setting sentinel/sentinel.conf "sentinel $1"; }
+sentinel_address() { echo "$(sentinel_setting announce-ip):$(sentinel_setting announce-port)"; }
+
+# Valkey renames masterauth when it rewrites the file.
+replication_password() { setting "$1/redis/redis.conf" '\(master\|primary\)auth'; } # FOLDER
+
+# Prints HOST PORT of the last master that this server's Sentinel knows, also while it is stopped. After `move tls`, its
+# file has the previous ports until it starts again.
+known_master() {
+  shift_by=0
+  [ "$(setting redis/redis.conf tls-replication)" != yes ] || shift_by=$TLS_ABOVE
+  [ "$(setting sentinel/sentinel.conf tls-replication)" != yes ] || shift_by=$((shift_by - TLS_ABOVE))
+  sentinel_setting 'monitor mymaster' | awk -v by=$shift_by '{ print $1, $2 + by }'
+}
 
 # --- services ----------------------------------------------------------------------------------------------
 
@@ -183,6 +249,18 @@ query_master() { # HOST PORT COMMAND...
   query "$master_host" "$master_port" "$@"
 }
 
+query_sentinel() { # HOST:PORT SUBCOMMAND
+  query "${1%:*}" "${1##*:}" --tls --cacert "$CA_FILE" SENTINEL "$2" mymaster
+}
+
+query_own_sentinel() { query_sentinel "127.0.0.1:$(setting sentinel/sentinel.conf tls-port)" "$1"; } # SUBCOMMAND
+
+# Prints the value that the node has now, or the configured one if it does not reply.
+current() { # NAME [DEFAULT]
+  reply=$(query_node CONFIG GET "$1")
+  case $reply in "$1"*) echo "$reply" | sed -n 2p ;; *) configured "$@" ;; esac
+}
+
 run_script() { # FILE [VARIABLE=VALUE...]
   script=$(cat "$1")
   shift
@@ -210,22 +288,6 @@ wait_for_data() {
 
 # --- the node's files --------------------------------------------------------------------------------------
 
-start_option() { start_of_node | sed -n "s/.*--$1[-\"',; ]*\([^]\"',; ]*\).*/\1/p"; } # NAME
-
-# Prints the value that the node gets at its next start.
-configured() { # NAME [DEFAULT]
-  value=
-  if uses_compose; then value=$(start_option "$1"); fi
-  [ -n "$value" ] || value=$(setting redis/redis.conf "$1" | sed "s/^[ ']*//; s/[ ']*\$//")
-  echo "${value:-${2:-}}"
-}
-
-# Prints the value that the node has now, or the configured one if it does not reply.
-current() { # NAME [DEFAULT]
-  reply=$(query_node CONFIG GET "$1")
-  case $reply in "$1"*) echo "$reply" | sed -n 2p ;; *) configured "$@" ;; esac
-}
-
 # Sets data, which is the node's folder, and snapshot, which is a name in it.
 locate_snapshot() { # configured|current
   data=$($1 dir) snapshot=$($1 dbfilename dump.rdb)
@@ -237,8 +299,6 @@ locate_snapshot() { # configured|current
 
 # Runs a script in the folder that locate_snapshot has found, with the snapshot's name as $1.
 in_data() { tool sh -ec "cd /; cd \"\$0\"; $1" "$data" "$snapshot"; } # SCRIPT
-
-starts_as_master() { ! grep -qiE '^ *(replica|slave)of ' redis/redis.conf; }
 
 saves_at_stop() {
   control is-running redis && [ -n "$(current save)" ] && [ "$(current appendonly)" != yes ] &&
@@ -266,31 +326,29 @@ was_truncated() {
     awk 'NR == FNR { size[$1] = $2; next } $2 < size[$1] + 0 { is_shorter = 1 } END { exit !is_shorter }' sizes-at-stop -
 }
 
-# systemd and Docker kill a node that cannot save, and report success. Sets is_saved. Until the next start, the file
-# saved-at-stop identifies the snapshot that has all of the node's writes.
-stop_node() { # COMMAND...
-  is_saved=true
-  if [ "$(configured appendonly)" = yes ] && ! saves_at_stop && control is-running redis; then
-    "$@" && record_append_only_sizes
-    return
-  fi
+has_data_file() { tool test -s "/$data/$1" </dev/null 2>/dev/null; } # NAME
 
-  saves_at_stop || { "$@"; return; }
-  locate_snapshot current
-  previous=$(snapshot_version)
-  rm -f saved-at-stop || true
-  "$@" || return
-  latest=$(snapshot_version)
-  if [ -n "$latest" ] && [ "$latest" != "$previous" ]; then
-    (umask 077 && echo "$latest" >saved-at-stop) || true
-    return
-  fi
-
-  is_saved=false
-  echo "WARNING: The data node has stopped without saving $data/$snapshot. Check its log, and the free space on its disk." >&2
+# With appendonly, Redis ignores the snapshot. From Redis 7 on, a manifest lists the append-only files. A truncated file
+# counts as missing, because it is unknown how much of the data is left.
+has_data_to_load() {
+  [ "$(configured appendonly)" = yes ] || { has_data_file "$snapshot"; return; }
+  ! was_truncated || return 1
+  log=$(configured appendfilename appendonly.aof)
+  has_data_file "$(configured appenddirname appendonlydir)/$log.manifest" || has_data_file "$log"
 }
 
-# --- install -----------------------------------------------------------------------------------------------
+# Prints OFFSET REPLICATION_ID TIME of the node's snapshot, or nothing if it has no offset. Fails if the check cannot run.
+# Only its header is checked, because the file may be large.
+describe_snapshot() {
+  in_data "f=\$(mktemp); head -c 4096 \"\$1\" >\$f && ${PACKAGE%-server}-check-rdb \$f || true; rm \$f" </dev/null 2>/dev/null |
+    tr -d "'" | awk '/ AUX FIELD / { field[$(NF - 2)] = $NF }
+      END {
+        if ("repl-offset" in field) print field["repl-offset"], field["repl-id"], field["ctime"]
+        exit !NR
+      }'
+}
+
+# --- check -------------------------------------------------------------------------------------------------
 
 # Shows the output of a command only if it fails.
 quietly() { output=$("$@" 2>&1) || fail "$output
@@ -386,6 +444,8 @@ check() {
   done
 }
 
+# --- the first installation --------------------------------------------------------------------------------
+
 install_package() {
   touch $FOLDER/package-pending
   # The package would start a server of its own, now and after each upgrade.
@@ -395,10 +455,6 @@ install_package() {
   quietly dpkg --configure --pending
   quietly apt-get install --yes "$PACKAGE"
   rm $FOLDER/package-pending
-}
-
-query_sentinel() { # HOST:PORT SUBCOMMAND
-  query "${1%:*}" "${1##*:}" --tls --cacert "$CA_FILE" SENTINEL "$2" mymaster
 }
 
 # Prints EPOCH REPLICAS HOST PORT, or nothing. During a failover, SENTINEL MASTER still has the old address.
@@ -417,8 +473,6 @@ follow_master() { # FOLDER HOST PORT
   sed -i "s/^\(sentinel monitor mymaster\) [^ ]* [^ ]*/\1 $2 $3/" "$1/sentinel/sentinel.conf"
   [ "$2 $3" = "$(own_address)" ] || echo "replicaof $2 $3" >>"$1/redis/redis.conf"
 }
-
-own_address() { echo "$(setting redis/redis.conf replica-announce-ip) $(setting redis/redis.conf replica-announce-port)"; }
 
 # A failover may have happened since the files were written, so a new server follows the running Sentinels.
 use_current_master() { # FOLDER
@@ -463,6 +517,8 @@ install_configuration() {
   rmdir $FOLDER/new
 }
 
+# --- updating an installed server --------------------------------------------------------------------------
+
 update_certificates() {
   for file in redis/tls/* sentinel/tls/*; do
     cmp -s "$file" "$FOLDER/$file" && continue
@@ -486,6 +542,14 @@ reload_certificates() {
   ask_sentinels=true
 }
 
+# Replaces lines of an installed configuration file with those of the folder.
+take_lines() { # redis|sentinel PATTERN
+  file=$1/$1.conf
+  cp -p "$file" "$file.new"
+  { grep -vE "^($2) " "$file" && { grep -E "^($2) " "$SOURCE/$file" || true; }; } >"$file.new"
+  mv "$file.new" "$file"
+}
+
 # Gives an installed node the folder's delay if it has none or 0. A node that is stopped reads it at its start.
 update_sync_delay() {
   name=repl-diskless-sync-delay
@@ -493,28 +557,6 @@ update_sync_delay() {
   [ -n "$delay" ] && [ "${installed_delay:-0}" = 0 ] && [ "$delay" != "$installed_delay" ] || return 0
   query_node CONFIG SET $name "$delay" >/dev/null
   take_lines redis $name
-}
-
-# Prints the entrypoint and the command of the service redis, which may come from a YAML anchor, with ";" between lines.
-start_of_node() {
-  tr -d '\r' <compose.yaml | awk '
-    function anchored(path, suffix,  name) {
-      for (name in anchors) if (text[path] ~ "[*]" name "[^A-Za-z0-9_-]" && text[anchors[name] suffix]) return anchors[name] suffix
-    }
-    function value(key,  path) {
-      path = text["/services/redis/" key] ? "/services/redis/" key : anchored("/services/redis/<<", "/" key)
-      return text[anchored(path, "")] text[path]
-    }
-    { sub(/(^|[ \t])#.*/, "") }
-    $1 ~ /:$/ {
-      indent = match($0, /[^ ]/)
-      while (depth && indents[depth] >= indent) depth--
-      paths[depth + 1] = paths[depth + 0] "/" substr($1, 1, length($1) - 1)
-      indents[++depth] = indent
-      if ($2 ~ /^&/) anchors[substr($2, 2)] = paths[depth]
-    }
-    { for (n = 1; n <= depth; n++) text[paths[n]] = text[paths[n]] $0 ";" }
-    END { print value("entrypoint") value("command") }'
 }
 
 # A sleep counts only if it is longer than down-after-milliseconds, comes before the server, and is neither in the
@@ -548,17 +590,7 @@ check_restart_delay() {
   fi
 }
 
-# Replaces lines of an installed configuration file with those of the folder.
-take_lines() { # redis|sentinel PATTERN
-  file=$1/$1.conf
-  cp -p "$file" "$file.new"
-  { grep -vE "^($2) " "$file" && { grep -E "^($2) " "$SOURCE/$file" || true; }; } >"$file.new"
-  mv "$file.new" "$file"
-}
-
-node_address() { own_address | tr ' ' :; }
-sentinel_setting() { setting sentinel/sentinel.conf "sentinel $1"; }
-sentinel_address() { echo "$(sentinel_setting announce-ip):$(sentinel_setting announce-port)"; }
+# --- install, verify and repair ----------------------------------------------------------------------------
 
 verify() { # [VARIABLE=VALUE...]
   tls=$(setting redis/redis.conf tls-replication)
@@ -582,9 +614,6 @@ repair() { # MASTER_HOST MASTER_PORT MASTER_USES_TLS
   follow_master . "$1" "$2"
   start_both
 }
-
-# Valkey renames masterauth when it rewrites the file.
-replication_password() { setting "$1/redis/redis.conf" '\(master\|primary\)auth'; } # FOLDER
 
 verify_or_repair() {
   result=0
@@ -633,47 +662,28 @@ install_server() {
   verify_or_repair
 }
 
-# --- the whole deployment ----------------------------------------------------------------------------------
-
-# Prints HOST PORT of the last master that this server's Sentinel knows, also while it is stopped. After `move tls`, its
-# file has the previous ports until it starts again.
-known_master() {
-  shift_by=0
-  [ "$(setting redis/redis.conf tls-replication)" != yes ] || shift_by=$TLS_ABOVE
-  [ "$(setting sentinel/sentinel.conf tls-replication)" != yes ] || shift_by=$((shift_by - TLS_ABOVE))
-  sentinel_setting 'monitor mymaster' | awk -v by=$shift_by '{ print $1, $2 + by }'
-}
-
-# Prints OFFSET REPLICATION_ID TIME of the node's snapshot, or nothing if it has no offset. Fails if the check cannot run.
-# Only its header is checked, because the file may be large.
-describe_snapshot() {
-  in_data "f=\$(mktemp); head -c 4096 \"\$1\" >\$f && ${PACKAGE%-server}-check-rdb \$f || true; rm \$f" </dev/null 2>/dev/null |
-    tr -d "'" | awk '/ AUX FIELD / { field[$(NF - 2)] = $NF }
-      END {
-        if ("repl-offset" in field) print field["repl-offset"], field["repl-id"], field["ctime"]
-        exit !NR
-      }'
-}
-
-has_save_setting() { grep -q '^save ' redis/redis.conf || { uses_compose && start_of_node | grep -q -e --save; }; }
-
-has_data_file() { tool test -s "/$data/$1" </dev/null 2>/dev/null; } # NAME
-
-# With appendonly, Redis ignores the snapshot. From Redis 7 on, a manifest lists the append-only files. A truncated file
-# counts as missing, because it is unknown how much of the data is left.
-has_data_to_load() {
-  [ "$(configured appendonly)" = yes ] || { has_data_file "$snapshot"; return; }
-  ! was_truncated || return 1
-  log=$(configured appendfilename appendonly.aof)
-  has_data_file "$(configured appenddirname appendonlydir)/$log.manifest" || has_data_file "$log"
-}
+# --- questions of servers.sh -------------------------------------------------------------------------------
 
 print_known_master() {
   epoch=$(sentinel_setting 'config-epoch mymaster')
   echo "master ${epoch:-0} $(known_master)"
 }
 
-# Prints facts for servers.sh, one on each line.
+# Prints the status facts for servers.sh, one on each line. They describe only this server, and decide nothing.
+#   wrong-key                      A redis.key would not match its redis.crt after an install.
+#   not-installed                  The server has no installation. No further fact follows.
+#   master EPOCH HOST PORT         This is the last master that its Sentinel knows. Every installed server has this fact.
+#   sentinel HOST:PORT             The Sentinel runs.
+#   node HOST:PORT                 The node runs, is announced, and is not loading its data.
+#   node-stopped [OFFSET ID TIME]  The node is stopped. The values are those of describe_snapshot, if they are known.
+# Only a stopped node has these facts:
+#   stopped-address HOST:PORT      It would announce this address.
+#   no-snapshot                    It would start empty, or from a truncated append-only file.
+#   unreadable-snapshot            The check of its snapshot could not run.
+#   saved-at-stop                  Its snapshot has all of its writes.
+#   never-saves                    Snapshots are turned off.
+#   stopped-as-master              It would start as a master.
+#   append-only                    Its redis.conf has appendonly yes.
 print_status() {
   if has_wrong_key; then echo wrong-key; fi
   is_installed || { echo not-installed && return; }
@@ -702,18 +712,6 @@ master_replies() { # HOST PORT
   query_master "$1" "$2" PING | grep -q .
 }
 
-# Prints for how many seconds the link to that master has been down. Prints nothing if the node has not replicated
-# since its start: Redis then reports -1, or in 6.2 more than its uptime.
-link_down_seconds() { # HOST PORT
-  query_node INFO | awk -v master="$1 $2" '
-    { at = index($0, ":"); info[substr($0, 1, at - 1)] = substr($0, at + 1) }
-    END {
-      seconds = info["master_link_down_since_seconds"] + 0
-      if (info["master_host"] " " info["master_port"] != master) exit
-      if (seconds >= 0 && seconds <= info["uptime_in_seconds"] + 1) print seconds
-    }'
-}
-
 # Succeeds if the node is a replica of that master, and has a higher offset. A replica without data reports 0 or 1.
 # Any failure other than NOT_AHEAD means that the answer is unknown.
 is_ahead() { # HOST PORT OFFSET
@@ -725,6 +723,27 @@ is_ahead() { # HOST PORT OFFSET
       if (!("role" in info)) exit 1
       offset = info["slave_repl_offset"] + 0
       if (info["master_host"] " " info["master_port"] != master || offset <= 1 || offset <= saved + 0) exit not_ahead
+    }'
+}
+
+check_replies() { # SECONDS HOST:PORT...
+  cd $FOLDER
+  seconds=$1
+  shift
+  verify "WAIT_SECONDS=$seconds" "EXPECTED=$*"
+}
+
+# --- take-over ---------------------------------------------------------------------------------------------
+
+# Prints for how many seconds the link to that master has been down. Prints nothing if the node has not replicated
+# since its start: Redis then reports -1, or in 6.2 more than its uptime.
+link_down_seconds() { # HOST PORT
+  query_node INFO | awk -v master="$1 $2" '
+    { at = index($0, ":"); info[substr($0, 1, at - 1)] = substr($0, at + 1) }
+    END {
+      seconds = info["master_link_down_since_seconds"] + 0
+      if (info["master_host"] " " info["master_port"] != master) exit
+      if (seconds >= 0 && seconds <= info["uptime_in_seconds"] + 1) print seconds
     }'
 }
 
@@ -745,8 +764,6 @@ is_behind() { # SNAPSHOTS, a list of OFFSET[:REPLICATION_ID:TIME]
       exit 1
     }'
 }
-
-query_own_sentinel() { query_sentinel "127.0.0.1:$(setting sentinel/sentinel.conf tls-port)" "$1"; } # SUBCOMMAND
 
 # Prints "outdated" if the Sentinel has had a reply from the master after the link broke. A Sentinel that started later
 # cannot know, and applies its limit of ten times down-after-milliseconds. Otherwise prints "down" once the master is.
@@ -808,14 +825,31 @@ take_over() { # HOST PORT SNAPSHOTS
   until reaches_master || [ "$(date +%s)" -ge $deadline ]; do sleep 0.2; done
 }
 
-check_replies() { # SECONDS HOST:PORT...
-  cd $FOLDER
-  seconds=$1
-  shift
-  verify "WAIT_SECONDS=$seconds" "EXPECTED=$*"
-}
+# --- stop, restart, backup and restore ---------------------------------------------------------------------
 
-# --- stop, restart and restore -----------------------------------------------------------------------------
+# systemd and Docker kill a node that cannot save, and report success. Sets is_saved. Until the next start, the file
+# saved-at-stop identifies the snapshot that has all of the node's writes.
+stop_node() { # COMMAND...
+  is_saved=true
+  if [ "$(configured appendonly)" = yes ] && ! saves_at_stop && control is-running redis; then
+    "$@" && record_append_only_sizes
+    return
+  fi
+
+  saves_at_stop || { "$@"; return; }
+  locate_snapshot current
+  previous=$(snapshot_version)
+  rm -f saved-at-stop || true
+  "$@" || return
+  latest=$(snapshot_version)
+  if [ -n "$latest" ] && [ "$latest" != "$previous" ]; then
+    (umask 077 && echo "$latest" >saved-at-stop) || true
+    return
+  fi
+
+  is_saved=false
+  echo "WARNING: The data node has stopped without saving $data/$snapshot. Check its log, and the free space on its disk." >&2
+}
 
 require_saved_master() {
   if $is_saved || ! starts_as_master; then return; fi
@@ -851,6 +885,8 @@ restart() {
   wait_for_both
 }
 
+back_up_configuration() { for file in redis/redis.conf sentinel/sentinel.conf; do cp -p $file $file.backup; done; }
+
 locate_data() { # configured|current
   locate_snapshot "$1"
   log=$($1 appendfilename appendonly.aof) log_folder=$($1 appenddirname appendonlydir)
@@ -880,6 +916,8 @@ restore_configuration() {
   start_both
   wait_for_both
 }
+
+# --- backup-data and restore-data --------------------------------------------------------------------------
 
 is_saving() { query_node INFO persistence | grep -qx 'rdb_bgsave_in_progress:1\|aof_rewrite_in_progress:1'; }
 
@@ -945,7 +983,7 @@ load_data() {
   fi
 }
 
-# --- main --------------------------------------------------------------------------------------------------
+# --- the table of actions ----------------------------------------------------------------------------------
 
 load_settings() {
   # shellcheck source=docs/operations/server.env
@@ -962,51 +1000,56 @@ load_settings() {
   fi
 }
 
-[ "$(id -u)" = 0 ] || fail "Run this as root."
-case $action in
-check | status | check-replies | master-replies | is-ahead | take-over | install)
+# Enters the folder of this script, which is the copy that servers.sh has uploaded, and calls that folder SOURCE.
+in_upload() {
   cd "$(dirname "$0")"
   SOURCE=$PWD
   # A folder that was copied through Windows may have CRLF line ends.
   grep -rlI --null "$(printf '\r$')" . | xargs -0 -r sed -i 's/\r$//'
-  ;;
-*) cd $FOLDER ;;
-esac
-load_settings
+  load_settings
+}
+
+in_installation() {
+  cd $FOLDER
+  load_settings
+}
+
+# If the command fails, report_failure says which services run, and what to do next.
+with_report() { # COMMAND...
+  trap 'report_failure $?' EXIT
+  "$@"
+}
+
+[ "$(id -u)" = 0 ] || fail "Run this as root."
+
+# Each row has an action, the folder in which it starts, and its steps. They are not joined by &&, because that would turn
+# off set -e inside them.
+#
+# in_upload: servers.sh calls the action with upload_server, so it works before the first installation, and both scripts
+# are from the same build. The installed files may still be from an earlier one.
+# in_installation: servers.sh calls the action with `run`, which needs no free disk space. That runs the installed
+# script, which may be from an earlier build, so the action's name and output must not change.
 case $action in
-check | status | check-replies | master-replies | is-ahead | take-over | hand-over | is-master | send-data | receive-data) ;;
-*) trap 'report_failure $?' EXIT ;;
-esac
-case $action in
-check) check ;;
-status)
-  check_folder
-  print_status
-  ;;
-check-replies)
-  shift
-  check_replies "$@"
-  ;;
-master-replies) master_replies "$2" "$3" ;;
-is-ahead) is_ahead "$2" "$3" "$4" ;;
-take-over) take_over "$2" "$3" "${4:-}" ;;
-install) install_server ;;
-stop) stop_both ;;
-restart) restart ;;
-backup) for file in redis/redis.conf sentinel/sentinel.conf; do cp -p $file $file.backup; done ;;
-restore) restore_configuration ;;
-stop-sentinel) control disable sentinel ;;
-start-sentinel) start_sentinel ;;
-hand-over) hand_over ;;
-is-master)
-  print_known_master
-  is_master
-  ;;
-send-data) send_data ;;
-receive-data) receive_data ;;
-load-data) load_data ;;
+check)           in_upload;        check ;;
+install)         in_upload;        with_report install_server ;;
+status)          in_upload;        check_folder; print_status ;;
+master-replies)  in_upload;        master_replies "$2" "$3" ;;
+is-ahead)        in_upload;        is_ahead "$2" "$3" "$4" ;;
+take-over)       in_upload;        take_over "$2" "$3" "${4:-}" ;;
+check-replies)   in_upload;        shift; check_replies "$@" ;;
+stop)            in_installation;  with_report stop_both ;;
+restart)         in_installation;  with_report restart ;;
+backup)          in_installation;  with_report back_up_configuration ;;
+restore)         in_installation;  with_report restore_configuration ;;
+stop-sentinel)   in_installation;  with_report control disable sentinel ;;
+start-sentinel)  in_installation;  with_report start_sentinel ;;
+hand-over)       in_installation;  hand_over ;;
+is-master)       in_installation;  print_known_master; is_master ;;
+send-data)       in_installation;  send_data ;;
+receive-data)    in_installation;  receive_data ;;
+load-data)       in_installation;  with_report load_data ;;
 *)
-  trap - EXIT
+  in_installation
   fail "usage: server.sh check|install|stop|restart|backup|restore|stop-sentinel|start-sentinel"
   ;;
 esac

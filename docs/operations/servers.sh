@@ -1,5 +1,13 @@
 #!/bin/sh
 # Manages the deployment over ssh. Each host needs sudo without a password; user names and keys belong in ~/.ssh/config.
+#
+# For maintainers: this script runs on the operator's machine. It compares the servers, decides which may start and in
+# which order, and has server.sh act on each. A master may start only if no replica has newer data, which it would erase.
+# A replica may start only if its master runs, or has been replaced or given up. require_master applies both rules.
+# - A new action gets its work on a server from server.sh. Here it needs a line in USAGE and in the last `case` of this
+#   file. `perform` runs it in the installed server.sh, unless it has a line there. If it starts a node, also add it to
+#   the first `case` in on_each, and to the `case` at the end that reads the status.
+# - A new status fact is printed and listed by print_status in server.sh. Read it here with has_fact or servers_with.
 set -eu
 SERVERS='10.0.0.11 10.0.0.12 10.0.0.13'
 USAGE='usage: servers.sh ACTION [SERVER...]    on all servers, or on those named; server.sh describes the actions:
@@ -28,6 +36,8 @@ fail() {
 
 # The file "proxies" lists the hosts that have a proxy.
 proxy_hosts() { cat proxies 2>/dev/null || true; }
+
+# --- ssh ---------------------------------------------------------------------------------------------------
 
 # shellcheck disable=SC2029 # the action is expanded here
 run() { ssh -o ConnectTimeout=10 "$1" sudo sh /etc/jambonz-redis/server.sh "$2"; } # SERVER ACTION
@@ -60,7 +70,9 @@ fetch_command() { # SERVER
   [ ! -f ca.key ] || printf %s " && cp ca.key $target"
 }
 
-# The file "status" has a line SERVER FACT VALUE... for each fact that server.sh has printed.
+# --- the status of the servers -----------------------------------------------------------------------------
+
+# The file "status" has a line SERVER FACT VALUE... for each fact that print_status of server.sh has printed.
 read_status() { # SERVER
   upload_server "$1" status >"$temporary/reply" || return
   sed "s/^/$1 /" "$temporary/reply" >>"$temporary/status"
@@ -95,25 +107,10 @@ check_folder() {
   done
 }
 
-perform() { # ACTION HOST
-  case $1 in
-  check) upload_server "$2" check ;;
-  install) upload_server "$2" 'install --checked-later' && installed="$installed $2" ;;
-  proxy)
-    proxy_hosts | grep -qxF "$2" || echo "$2" >>proxies
-    tar -C proxy -chf - . | run_uploaded "$2" proxy.sh 'install --rolling'
-    ;;
-  stop-proxy)
-    ssh -n "$2" sudo sh /etc/jambonz-redis-proxy/proxy.sh stop || return
-    remaining=$(proxy_hosts | grep -vxF "$2" || true)
-    echo "$remaining" >proxies
-    ;;
-  *) run "$2" "$1" </dev/null ;;
-  esac
-}
-
 # Prints SERVER HOST PORT: the master with the highest epoch in the Sentinels' files, after a server that has this entry.
 last_master() { awk '$2 == "master" { print $3, $1, $4, $5 }' "$temporary/status" | sort -n | tail -n 1 | cut -d ' ' -f 2-; }
+
+# --- whether a node may start ------------------------------------------------------------------------------
 
 # Lets a replica that has kept running replace the last master, unless a stopped node has saved later writes.
 replace_master() { # HOST PORT
@@ -271,6 +268,25 @@ If it is gone for good, accept that loss, and name all remaining servers:
   ./servers.sh install --without-master $(without "$SERVERS" "$last_host" | paste -s -d ' ' -)"
 }
 
+# --- one action on several servers -------------------------------------------------------------------------
+
+perform() { # ACTION HOST
+  case $1 in
+  check) upload_server "$2" check ;;
+  install) upload_server "$2" 'install --checked-later' && installed="$installed $2" ;;
+  proxy)
+    proxy_hosts | grep -qxF "$2" || echo "$2" >>proxies
+    tar -C proxy -chf - . | run_uploaded "$2" proxy.sh 'install --rolling'
+    ;;
+  stop-proxy)
+    ssh -n "$2" sudo sh /etc/jambonz-redis-proxy/proxy.sh stop || return
+    remaining=$(proxy_hosts | grep -vxF "$2" || true)
+    echo "$remaining" >proxies
+    ;;
+  *) run "$2" "$1" </dev/null ;;
+  esac
+}
+
 # Succeeds if the server's node or Sentinel ran at the start of this script, and is not known to run now.
 has_broken() { # SERVER
   contains "$(servers_with node; servers_with sentinel)" "$1" || return 1
@@ -310,6 +326,8 @@ add_failure() { # ACTION HOST
   failures="$failures
 $1 failed on $2."
 }
+
+# --- install -----------------------------------------------------------------------------------------------
 
 # A stopped master starts first, or the Sentinels would promote a replica that may lack writes. A master that has lost its
 # disk comes last, because it would erase its replicas.
@@ -369,6 +387,8 @@ install_servers() { # SERVERS
   [ -z "$installed" ] || check_replies
 }
 
+# --- stop, backup-data and restore-data --------------------------------------------------------------------
+
 # Sets master. A master that was replaced may not know it, so the Sentinels' files decide. The installed scripts of
 # earlier builds report only the role.
 has_master() {
@@ -417,6 +437,8 @@ Nothing was restored, because $receiver is no longer the master."; fi
   [ -n "$failures" ] || on_each load-data "$master"
   on_each start-sentinel $SERVERS
 }
+
+# --- main --------------------------------------------------------------------------------------------------
 
 [ $# -gt 0 ] || fail "$USAGE"
 action=$1
