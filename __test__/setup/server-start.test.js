@@ -1,0 +1,276 @@
+// test: quick
+'use strict';
+
+// What server.sh decides by itself when it starts a node.
+
+const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const { describe, it } = require('node:test');
+const { GNU, NODE, PreparedServer, REPLICA, SENTINEL, info, pairs, snapshot } = require('./prepared-server');
+
+const BOTH = 'start redis, start sentinel';
+
+describe('server.sh install on a new server', GNU, () => {
+  const [OWN, SECOND, LAST] = ['10.0.0.11', '10.0.0.12', '10.0.0.13'];
+
+  /** The replies of another server's Sentinel. During a failover, SENTINEL MASTER has the old address. */
+  const report = (host, { master, epoch = 0, replicaPorts = [6379] }) => ({
+    [`${host}:26379 SENTINEL MASTER mymaster`]: pairs({
+      ip: 'old',
+      'config-epoch': epoch,
+      'num-slaves': replicaPorts.length
+    }),
+    [`${host}:26379 SENTINEL REPLICAS mymaster`]: pairs(
+      ...replicaPorts.map((port) => ({ port, 'slave-repl-offset': 0 }))
+    ),
+    [`${host}:26379 SENTINEL GET-MASTER-ADDR-BY-NAME mymaster`]: master ? `${master}\n6379` : ''
+  });
+  const versions = (fields) => ({ [`${SECOND}:6379 INFO server`]: info(fields) });
+
+  for (const [name, replies, master, conf] of [
+    ['starts as the master of its files if no Sentinel replies', {}, OWN],
+    ['starts as the replica of its files if no Sentinel replies', {}, undefined, [REPLICA]],
+    [
+      "follows the Sentinels' master",
+      { ...report(LAST, { master: SECOND }), ...versions({ redis_version: '7.0.1' }) },
+      SECOND
+    ],
+    ['replaces the master of its files', report(SECOND, { master: LAST }), LAST, [REPLICA]],
+    [
+      'follows the highest epoch',
+      { ...report(SECOND, { master: LAST, epoch: 10 }), ...report(LAST, { master: OWN, epoch: 9 }) },
+      LAST
+    ],
+    [
+      'ignores a Sentinel that stops replying',
+      { ...report(SECOND, { epoch: 10 }), ...report(LAST, { master: LAST }) },
+      LAST
+    ],
+    [
+      'ignores a Sentinel that has begun to reply only now',
+      { [`${SECOND}:26379 SENTINEL GET-MASTER-ADDR-BY-NAME mymaster`]: `${LAST}\n6379` },
+      OWN
+    ],
+    [
+      'starts as their master if it has no replica',
+      report(SECOND, { master: OWN, replicaPorts: [] }),
+      OWN,
+      [REPLICA]
+    ],
+    ['takes a backup tool for no replica', report(SECOND, { master: OWN, replicaPorts: [0] }), OWN]
+  ]) {
+    it(name, () => {
+      const server = new PreparedServer({ isInstalled: false, replies, conf });
+      const { code, errors, changes } = server.run('install');
+      assert.deepEqual([code, changes], [0, BOTH], errors);
+
+      const followed = server.read('installed/redis/redis.conf').match(/^replicaof .*/gm);
+      assert.deepEqual(followed, master === OWN ? null : [`replicaof ${master ?? SECOND} 6379`]);
+      assert.ok(
+        server.read('installed/sentinel/sentinel.conf').includes(`monitor mymaster ${master ?? OWN} 6379 2`)
+      );
+    });
+  }
+
+  const ERASES = /an empty master would erase its replicas/;
+  const TOO_OLD = /has version 7\.0, and could not load the data of the master, which has 7\.2/;
+  for (const [name, replies, reason] of [
+    ['the Sentinels take it for the master of a replica', report(LAST, { master: OWN }), ERASES],
+    [
+      'that master has a replica and a backup tool',
+      report(SECOND, { master: OWN, replicaPorts: [0, 6379] }),
+      ERASES
+    ],
+    [
+      'only the highest epoch names it',
+      { ...report(SECOND, { master: LAST }), ...report(LAST, { master: OWN, epoch: 1 }) },
+      ERASES
+    ],
+    [
+      'the master has a newer version',
+      { ...report(LAST, { master: SECOND }), ...versions({ redis_version: '7.2.4' }) },
+      TOO_OLD
+    ],
+    [
+      'the master has a newer version of Valkey',
+      {
+        ...report(LAST, { master: SECOND }),
+        ...versions({ redis_version: '7.0.0', valkey_version: '7.2.5' })
+      },
+      TOO_OLD
+    ]
+  ]) {
+    it(`starts nothing, and stays uninstalled, if ${name}`, () => {
+      const server = new PreparedServer({ isInstalled: false, replies });
+      const { code, errors, changes } = server.run('install');
+      assert.match(errors, reason);
+      assert.match(errors, /This server is not installed, and nothing was started/);
+      assert.deepEqual([code, changes, server.run('status').lines], [1, '', ['not-installed']]);
+    });
+  }
+});
+
+describe('server.sh after a failed start', GNU, () => {
+  const NOT_AT_BOOT = /This node will not start at boot until \.\/servers\.sh install has succeeded/;
+  const ENDS = 'rm $STATE/redis';
+  const TIMED_OUT = 'exit 124';
+  const systemd = (atStart, more) => ({ ...more, files: { 'state/on-start-redis': atStart } });
+  const compose = (files, more) => ({
+    compose: true,
+    ...more,
+    files: { 'upload/verify.sh': 'exit 5', 'state/restarts': '0', ...files }
+  });
+
+  for (const [name, preparation, changes, code] of [
+    ['disables a master', systemd(`${ENDS}; exit 1`), 'start redis, disable redis, start sentinel', 1],
+    [
+      'stops a replica',
+      systemd(`${ENDS}; exit 1`, { conf: [REPLICA] }),
+      'start redis, stop redis, start sentinel',
+      1
+    ],
+    ['leaves a master that runs nevertheless', systemd('exit 1'), BOTH, 1],
+    ['leaves a master that is not ready in time', systemd(`${ENDS}; ${TIMED_OUT}`), BOTH, 1],
+    ['waits for a master that has just become ready', systemd(TIMED_OUT), BOTH, 0],
+    [
+      'waits for a master that is loading',
+      systemd(`${ENDS}; rm $STATE/on-start-redis; ${TIMED_OUT}`, {
+        replies: { [`${NODE} PING`]: 'LOADING Redis is' }
+      }),
+      `start redis, ${BOTH}`,
+      0
+    ],
+    [
+      "stops a master's container that has ended",
+      compose({ 'state/on-start-redis': ENDS }),
+      `${BOTH}, disable redis`,
+      5
+    ],
+    [
+      "stops a master's container that Docker has restarted",
+      compose({ 'state/restarts': '1' }),
+      `${BOTH}, disable redis`,
+      5
+    ],
+    ["leaves a replica's container", compose({ 'state/on-start-redis': ENDS }, { conf: [REPLICA] }), BOTH, 5],
+    ['leaves a container in its restart delay', compose({}), BOTH, 5],
+    ['leaves a container that listens', compose({ 'state/restarts': '1', 'state/listens': '' }), BOTH, 5],
+    [
+      'leaves a container that it has not started',
+      compose({ 'state/restarts': '1' }, { running: ['redis'] }),
+      'start sentinel',
+      5
+    ],
+    [
+      'leaves a container that waits for other servers',
+      compose({ 'state/restarts': '1', 'upload/verify.sh': 'exit 6' }),
+      BOTH,
+      6
+    ]
+  ]) {
+    it(name, () => {
+      const result = new PreparedServer(preparation).run('install');
+      assert.deepEqual([result.changes, result.code], [changes, code], result.errors);
+      assert.equal(
+        /The data node is \w+, and the Sentinel is running/.test(result.errors),
+        ![0, 6].includes(code)
+      );
+      assert.equal(NOT_AT_BOOT.test(result.errors), changes.includes('disable'));
+    });
+  }
+});
+
+describe('server.sh install on a server that has not joined', GNU, () => {
+  const REPAIRED = `stop redis, stop sentinel, ${BOTH}`;
+  const MASTER = '10.0.0.12 6379 yes';
+  const OLD_PASSWORD = 'masterauth old\n';
+
+  // verify.sh prints `master`, and exits with `first`. It exits with `second` once the node follows that master.
+  for (const [name, { master = MASTER, first, second, conf = '' }, changes, code] of [
+    ['makes a misconfigured node follow the master', { first: 7, second: 0 }, REPAIRED, 0],
+    ['repairs a node with an old password', { first: 5, second: 0, conf: OLD_PASSWORD }, REPAIRED, 0],
+    ['reports a repair that has not helped', { first: 7, second: 7 }, REPAIRED, 5],
+    ['reports a repair that depends on other servers', { first: 7, second: 6 }, REPAIRED, 6],
+    ["leaves a node that has the folder's settings", { first: 5 }, '', 5],
+    ['leaves a node whose master is unknown', { master: '', first: 6, conf: OLD_PASSWORD }, '', 6],
+    [
+      'leaves a node if the folder has missed a switch from TLS',
+      { master: '10.0.0.12 6379 no', first: 7 },
+      '',
+      5
+    ]
+  ]) {
+    it(name, () => {
+      const verify = `! grep -qx '${REPLICA}' redis/redis.conf || exit ${second}; echo ${master}; exit ${first}`;
+      const files = { 'upload/verify.sh': verify };
+      const server = new PreparedServer({ running: ['redis', 'sentinel'], files });
+      fs.appendFileSync(server.pathOf('installed/redis/redis.conf'), conf);
+
+      const result = server.run('install');
+      assert.deepEqual([result.changes, result.code], [changes, code], result.errors);
+    });
+  }
+});
+
+describe('server.sh on a running node', GNU, () => {
+  const prepared = (conf, files, compose) =>
+    new PreparedServer({
+      conf,
+      compose,
+      running: ['redis', 'sentinel'],
+      files: { 'data/dump.rdb': snapshot(900), ...files },
+      replies: {
+        [`${NODE} PING`]: 'PONG',
+        [`${NODE} ROLE`]: conf.length > 0 ? 'slave\nconnected' : 'master',
+        [`${SENTINEL} SENTINEL MASTER mymaster`]: 'name'
+      }
+    });
+  const SAVE = 'touch -d @1 $ROOT/data/dump.rdb';
+  const RESTARTED = 'stop redis, stop redis, start redis, stop sentinel, start sentinel';
+
+  for (const [name, conf, atStop, changes, code] of [
+    ['restarts a master that has saved', [], SAVE, RESTARTED, 0],
+    ['does not restart a master that has not saved', [], '', 'stop redis', 1],
+    ['restarts a replica that has not saved', [REPLICA], '', RESTARTED, 0]
+  ]) {
+    it(name, () => {
+      const result = prepared(conf, { 'state/on-stop-redis': atStop }).run('restart');
+      assert.deepEqual([result.changes, result.code], [changes, code], result.errors);
+    });
+  }
+
+  it("restarts a master's container only if the master has saved", () => {
+    const restart = (atStop) =>
+      prepared([], { 'state/on-disable-redis': atStop }, true).run('restart').changes;
+    assert.deepEqual([restart(''), restart(SAVE)], ['disable redis', `disable redis, ${BOTH}`]);
+  });
+
+  // The backup is from a time when the node was the master.
+  const BACKUP = {
+    'installed/redis/redis.conf.backup': 'dir backup\n',
+    'installed/sentinel/sentinel.conf.backup': 'tls-port 26379\n'
+  };
+
+  it('does not empty a master in restore', () => {
+    const server = prepared([], BACKUP);
+    const { code, errors, changes } = server.run('restore');
+    assert.match(errors, /Nothing was changed\. This node is the master/);
+    assert.deepEqual([code, changes, fs.readdirSync(server.pathOf('data'))], [1, '', ['dump.rdb']]);
+  });
+
+  it('keeps a replica a replica in restore, and deletes its data under the names of both files', () => {
+    const server = prepared([REPLICA], {
+      ...BACKUP,
+      'data/copy.rdb': '',
+      'data/old.rdb': '',
+      'data/appendonlydir/appendonly.aof.manifest': ''
+    });
+    server.write('installed/redis/redis.conf.backup', `dir ${server.pathOf('data')}\ndbfilename old.rdb\n`);
+    assert.equal(server.run('restore').code, 0);
+    assert.deepEqual(server.read('installed/redis/redis.conf').match(/^replicaof .*/gm), [REPLICA]);
+    assert.deepEqual(fs.readdirSync(server.pathOf('data'), { recursive: true }).sort(), [
+      'appendonlydir',
+      'copy.rdb'
+    ]);
+  });
+});
