@@ -391,7 +391,7 @@ check_folder() {
   is_installed || return 0
   # After a change of the CA, ca.crt has the old and the new certificate.
   grep -v '^-' $FOLDER/redis/tls/ca.crt | tr -d '\r' | grep -qxFf redis/tls/ca.crt ||
-    refuse "$FOLDER belongs to another deployment: its CA is not in the ca.crt of this folder. Use the folder of that deployment. If that deployment is no longer in use, see \"Remove a server's installation\" in operations.md." $OTHER_DEPLOYMENT
+    refuse "$FOLDER belongs to another deployment: its CA is not in the ca.crt of this folder. Use the folder of that deployment. If that deployment is no longer in use, see \"Remove a server's installation\" in maintenance.md." $OTHER_DEPLOYMENT
   if [ -s $FOLDER/revisions ]; then
     revision=$(tail -n 1 $FOLDER/revisions | tr -d '\r')
     grep -qsxF "$revision" revisions || refuse_outdated "it lacks this server's revision \"$revision\"."
