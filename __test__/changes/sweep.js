@@ -59,7 +59,7 @@ describe('a step fails', { concurrency: Math.max(3, availableParallelism()) }, (
 
   for (const name of chosen(ROUNDS, values.only)) {
     for (const fault of chosen(FAULTS, values.fault)) {
-      // After SIGKILL, the Sentinels complete a failover without a pause, as docs/operations.md says.
+      // After SIGKILL, the Sentinels complete a failover without a pause, as docs/maintenance.md says.
       if (fault === 'SIGKILL' && (name === 'failover' || name === 'doctor')) continue;
       it(`${name}: ${fault}`, (t) => sweep(t, ROUNDS[name], fault));
     }

@@ -17,7 +17,7 @@ const { COMMITS, WITHOUT_DELAY, writeFolder } = require('./earlier-builds');
 const { ONE_PER_CORE, OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
 
 const APP = '. ./app.env';
-const block = (heading, index = 0) => blocksOf('operations.md', heading)[index];
+const block = (heading, index = 0) => blocksOf('maintenance.md', heading)[index];
 
 /**
  * An update replaces the scripts, so only a server's settings, units and set of files matter. These builds have every
@@ -85,7 +85,7 @@ describe('a deployment of an earlier build', { concurrency: ONE_PER_CORE }, () =
       await site.sh(`PATH="$PWD/node_modules/.bin:$PATH"
 cd deployment
         ./servers.sh install; install -D ca.crt /etc/jambonz-redis/ca.crt; cp -R . ~/backup; cp -R . ~/untouched`);
-      await site.sh(block('Log in with'));
+      await site.sh(blocksOf('operations.md', 'Log in with')[0]);
       await site.app(OURS, APP);
       // The operator's own value is kept.
       await site.sh(
@@ -125,7 +125,7 @@ cd deployment
     await site.sh(`PATH="$PWD/node_modules/.bin:$PATH"
 cd deployment
       ./servers.sh install; install -D ca.crt /etc/jambonz-redis/ca.crt`);
-    await site.sh(block('Log in with'));
+    await site.sh(blocksOf('operations.md', 'Log in with')[0]);
     await site.app(OURS, APP);
     const installed = '/etc/jambonz-redis/compose.yaml';
     await site.sh(`ssh 10.0.0.12 sed -i s/redis:8.8/redis:7.0/ ${installed}

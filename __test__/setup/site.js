@@ -224,12 +224,12 @@ class Site {
     }
   }
 
-  /** Runs the patch procedure of operations.md. With `back`, it downgrades instead of patching the last server. */
+  /** Runs the patch procedure of maintenance.md. With `back`, it downgrades instead of patching the last server. */
   async patch({ back } = {}) {
     const master = await this.master();
     const hosts = [master, ...SERVERS.filter((server) => server !== master)];
-    const blocks = blocksOf('operations.md', 'Patch all');
-    if (back) blocks.splice(-1, 1, ...blocksOf('operations.md', 'Back to the older'));
+    const blocks = blocksOf('maintenance.md', 'Patch all');
+    if (back) blocks.splice(-1, 1, ...blocksOf('maintenance.md', 'Back to the older'));
     // `healthy` checks for warnings afterwards.
     for (const block of blocks)
       await this.sh(

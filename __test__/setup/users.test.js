@@ -12,7 +12,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { Redis } = require('../..');
 const { SERVERS, Site, blocksOf, noSite } = require('./site');
 
-const block = (heading, index = 0) => blocksOf('operations.md', heading)[index];
+const block = (heading, index = 0) => blocksOf('maintenance.md', heading)[index];
 
 describe('the users of a deployment', { concurrency: true }, () => {
   // Redis 6.2 has WAIT and SELECT in another ACL category than later versions.
@@ -31,7 +31,7 @@ describe('the users of a deployment', { concurrency: true }, () => {
     skip: noSite
   }, async (t) => {
     const site = await Site.start(t, 'redis-7.0');
-    await site.sh(block('Set it up').replace(/^\.\/servers\.sh install$/m, ''));
+    await site.sh(blocksOf('operations.md', 'Set it up')[0].replace(/^\.\/servers\.sh install$/m, ''));
     const appPassword = () => site.sh('. ./app.env; echo $JAMBONES_REDIS_SENTINEL_PASSWORD');
     const sentinelPassword = () => site.sh('. ./app.env; echo $JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD');
     const [oldPassword, oldSentinelPassword] = [await appPassword(), await sentinelPassword()];
