@@ -29,7 +29,8 @@ function deniedText(pid) {
   if (process.getuid?.() !== 0)
     return `only root and the owner of process ${pid} can read its environment. Run this command with sudo.`;
 
-  const [user, group] = [...readProc(`${pid}/status`).matchAll(/^[UG]id:\s+(\d+)/gm)].map(([, id]) => id);
+  const ids = readProc(`${pid}/status`).matchAll(/^[UG]id:\s+(\d+)/gm);
+  const [user = 'UID', group = 'GID'] = Array.from(ids, ([, id]) => id);
   return (
     `root cannot read the environment of process ${pid} without the capability SYS_PTRACE, which containers lack. ` +
     `Run this command as the process's user, as with docker exec --user ${user}:${group}.`
