@@ -5,6 +5,7 @@
 //! dependent read has no effect, so it is sent again too.
 //!
 //! While the server refuses all writes, the oldest one is sent from time to time as a trial, and the others wait.
+//! Otherwise a later script that writes nothing could succeed, and make the refused writes before it fail.
 
 use super::order::{Earlier, Keys};
 use super::{Execution, Failure, Flags, Queue, Refusal, Request};
