@@ -9,7 +9,8 @@ const { template } = require('../../cli/setup/template');
 const { GNU, PreparedServer } = require('./prepared-server');
 
 const [opening, code] = template('server.sh').split('\nset -eu\n');
-const OPERATORS_ACTIONS = opening.match(/(?<=^# {3})[a-z-]+/gm).join('|');
+const [firstParagraph] = opening.split('\n#\n');
+const OPERATORS_ACTIONS = firstParagraph.match(/(?<=^# {3})[a-z-]+/gm).join('|');
 
 it('the opening comment of server.sh names every action', () => {
   const actions = code.match(/^[a-z-]+(?=\) +in_(?:upload|installation);)/gm);

@@ -248,7 +248,7 @@ describe('server.sh on a running node', GNU, () => {
   // The backup is from a time when the node was the master.
   const BACKUP = {
     'installed/redis/redis.conf.backup': 'dir backup\n',
-    'installed/sentinel/sentinel.conf.backup': 'tls-port 26379\n'
+    'installed/sentinel/sentinel.conf.backup': 'tls-port 26379\ntls-replication yes\n'
   };
 
   it('does not empty a master in restore', () => {
@@ -258,6 +258,12 @@ describe('server.sh on a running node', GNU, () => {
     assert.deepEqual([code, changes, fs.readdirSync(server.pathOf('data'))], [1, '', ['dump.rdb']]);
   });
 
+  it('does not empty a replica that has no backup', () => {
+    const { code, errors, changes } = prepared([REPLICA]).run('restore');
+    assert.match(errors, /Nothing was changed\. There is no backup/);
+    assert.deepEqual([code, changes], [1, '']);
+  });
+
   it('keeps a replica a replica in restore, and deletes its data under the names of both files', () => {
     const server = prepared([REPLICA], {
       ...BACKUP,
@@ -265,8 +271,13 @@ describe('server.sh on a running node', GNU, () => {
       'data/old.rdb': '',
       'data/appendonlydir/appendonly.aof.manifest': ''
     });
-    server.write('installed/redis/redis.conf.backup', `dir ${server.pathOf('data')}\ndbfilename old.rdb\n`);
-    assert.equal(server.run('restore').code, 0);
+    server.write(
+      'installed/redis/redis.conf.backup',
+      `dir ${server.pathOf('data')}\ndbfilename old.rdb\ntls-replication yes\n`
+    );
+    const { code, changes } = server.run('restore');
+    assert.deepEqual([code, changes], [0, `stop redis, stop sentinel, ${BOTH}`]);
+    assert.equal(server.read('installed/sentinel/sentinel.conf'), 'tls-port 26379\ntls-replication yes\n');
     assert.deepEqual(server.read('installed/redis/redis.conf').match(/^replicaof .*/gm), [REPLICA]);
     assert.deepEqual(fs.readdirSync(server.pathOf('data'), { recursive: true }).sort(), [
       'appendonlydir',

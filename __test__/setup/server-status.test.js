@@ -224,6 +224,17 @@ describe('server.sh status after server.sh stop', GNU, () => {
     });
   }
 
+  it('has saved-at-stop if appendonly is only in redis.conf, and not yet in effect', () => {
+    const replies = { ...SAVES, [`${NODE} CONFIG GET appendonly`]: 'appendonly\nno' };
+    assert.ok(isSavedAtStop(stopped({ conf: [APPEND_ONLY], replies, atStop: SAVE }).server));
+  });
+
+  it('has no saved-at-stop if the node has saved under a name that it will not load', () => {
+    const replies = { ...SAVES, [`${NODE} CONFIG GET dbfilename`]: 'dbfilename\nother.rdb' };
+    const { server, code } = stopped({ replies, atStop: 'echo saved >$ROOT/data/other.rdb' });
+    assert.deepEqual([code, isSavedAtStop(server)], [0, false]);
+  });
+
   it('has no saved-at-stop of an earlier stop, if the node was started by hand and has not saved', () => {
     const { server } = stopped({ atStop: SAVE });
     server.write('state/redis', '');
@@ -239,6 +250,8 @@ describe('server.sh status after server.sh stop', GNU, () => {
       const { server } = stopped({ conf: [APPEND_ONLY], files: { ...MANIFEST, [file]: 'two writes' } });
       const lacksData = (text) => {
         server.write(file, text);
+        // A repeated stop must not record the new size.
+        server.run('stop');
         return dataFactsOf(server).includes('no-snapshot');
       };
       assert.deepEqual(['two writes', 'two writes more', 'two write'].map(lacksData), [false, false, true]);

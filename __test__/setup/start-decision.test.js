@@ -66,7 +66,14 @@ describe('servers.sh install starts a master', LINUX, () => {
     ['that no running replica is ahead of', saved(900), running(900)],
     ['that saved at its stop, beside a hung replica', saved(900, 'saved-at-stop'), HUNG],
     ['with data, beside an unreachable host', saved(900), NO_STATUS],
+    ['with data, beside an unreachable host and an empty one', saved(900), NO_STATUS, empty()],
     ['with an append-only file and an old snapshot', saved(5, 'append-only'), saved(900), running(900)],
+    [
+      'with an append-only file, beside a replica that has lost its data',
+      saved(5, 'append-only'),
+      saved(900),
+      empty()
+    ],
     ['whose last snapshot cannot be read', stopped('', 'unreadable-snapshot', 'saved-at-stop'), saved(900)],
     ['without data if the replicas have none', empty(), empty('append-only'), NOT_INSTALLED],
     ['without data if no node saves', empty('never-saves'), saved(900, 'never-saves')],
@@ -104,6 +111,7 @@ describe('servers.sh install refuses a master', LINUX, () => {
       saved(900),
       running(5, SENTINEL)
     ],
+    ['behind a stopped replica, beside a new server', STOPPED_IS_NEWER, saved(5), saved(900), NOT_INSTALLED],
     ['behind a replica with an append-only file', STOPPED_IS_NEWER, saved(5), saved(900, 'append-only')],
     ['that replies while it loads an old snapshot', STOPPED_IS_NEWER, loading, saved(900)],
     ['that has crashed, beside a hung replica', UNCHECKED, saved(900), HUNG],
@@ -125,6 +133,7 @@ describe('servers.sh install refuses a master', LINUX, () => {
       NO_STATUS,
       empty('never-saves')
     ],
+    ['without data, beside an unreachable host and a new one', UNCHECKED, empty(), NO_STATUS, NOT_INSTALLED],
     [
       'without data, beside an unreadable snapshot',
       STOPPED_IS_NEWER,
