@@ -42,6 +42,7 @@ ss*) [ ! -e "$STATE/listens" ] || echo LISTEN ;;
 'docker compose stop'*) change disable ;;
 'docker compose run --rm -T --env REDISCLI_AUTH --entrypoint env redis '*) shift 9 && exec env "$@" ;;
 'docker inspect --format {{.RestartCount}} redis') cat "$STATE/restarts" ;;
+'chown --from'*) [ -e "${2#--reference=}" ] ;;
 chown* | getenforce* | 'systemctl daemon-reload' | 'systemctl enable --quiet'* | 'docker compose pull --quiet') ;;
 *) echo "no stand-in for $0 $*" >&2 && exit 1 ;;
 esac

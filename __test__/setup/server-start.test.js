@@ -178,6 +178,19 @@ describe('server.sh after a failed start', GNU, () => {
       assert.equal(NOT_AT_BOOT.test(result.errors), changes.includes('disable'));
     });
   }
+
+  it('does not call a master disabled if disabling it has failed', () => {
+    const server = new PreparedServer(compose({ 'state/restarts': '1', 'state/on-disable-redis': 'exit 1' }));
+    const { changes, errors } = server.run('install');
+    assert.equal(changes, `${BOTH}, disable redis`);
+    assert.doesNotMatch(errors, NOT_AT_BOOT);
+  });
+});
+
+it("server.sh install starts the node although its Sentinel's file is missing", GNU, () => {
+  const server = new PreparedServer({ conf: [REPLICA] });
+  fs.rmSync(server.pathOf('installed/sentinel/sentinel.conf'));
+  assert.match(server.run('install').changes, /^start redis/);
 });
 
 describe('server.sh install on a server that has not joined', GNU, () => {

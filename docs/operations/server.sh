@@ -123,7 +123,7 @@ unit_of() { if [ "$1" = redis ]; then echo redis-node; else echo redis-watch; fi
 # master has been replaced, because its file may be out of date.
 cancel_start() {
   if starts_as_master; then
-    control disable redis
+    control disable redis || return
     echo "This node will not start at boot until ./servers.sh install has succeeded." >&2
   else
     control stop redis
@@ -498,7 +498,9 @@ END
 make_private() { # FOLDER
   [ ! -f "$1/compose.yaml" ] || chmod 600 "$1/compose.yaml"
   # The next command would lock Redis out of a folder of root. Redis may run as another user than OWNER.
-  for kind in redis sentinel; do chown --from=0:0 --reference="$1/$kind/$kind.conf" "$1/$kind"; done
+  for kind in redis sentinel; do
+    [ ! -f "$1/$kind/$kind.conf" ] || chown --from=0:0 --reference="$1/$kind/$kind.conf" "$1/$kind"
+  done
   chmod o= "$1/redis" "$1/sentinel"
   # A running server's temporary file may vanish meanwhile.
   find -H "$1/redis" "$1/sentinel" -user "$OWNER" ! -type l -exec chmod -f u=rwX,go= {} + || true
