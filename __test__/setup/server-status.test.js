@@ -196,12 +196,19 @@ describe('server.sh status after server.sh stop', GNU, () => {
     assert.deepEqual(dataFactsOf(server), [POSITION]);
   });
 
-  it('has no saved-at-stop once the node has run again', () => {
-    const { server } = stopped({ atStop: SAVE });
-    assert.equal(server.run('install').code, 0);
-    fs.rmSync(server.pathOf('state/redis'));
-    assert.deepEqual(dataFactsOf(server), [POSITION]);
-  });
+  for (const action of ['install', 'restart']) {
+    it(`has no saved-at-stop once ${action} has started the node again`, () => {
+      const { server } = stopped({ atStop: SAVE });
+      server.reply({
+        ...SAVES,
+        [`${NODE} ROLE`]: 'master',
+        '127.0.0.1:26379 SENTINEL MASTER mymaster': 'name'
+      });
+      assert.equal(server.run(action).code, 0);
+      fs.rmSync(server.pathOf('state/redis'));
+      assert.deepEqual(dataFactsOf(server), [POSITION]);
+    });
+  }
 
   for (const [name, preparation, code, warning] of [
     ['a master has not saved', {}, 1, /without saving.*\nThis master lacks its last writes.*\n$/],

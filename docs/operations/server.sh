@@ -22,7 +22,8 @@
 # For maintainers: this script acts on one server, and servers.sh compares the servers. It is one file, because install
 # copies files one by one, and systemd may run it meanwhile. The shared functions come first, then a section for each
 # group of actions. Relative paths such as redis/redis.conf name the uploaded files in an action that starts with
-# in_upload, until it runs `cd $FOLDER`. In all other actions, they name the installed files.
+# in_upload, until it runs `cd $FOLDER`. It then needs load_settings again, to query with the installed password and port.
+# In all other actions, relative paths name the installed files.
 # - A new action gets a function in its section, and a row in the table at the end of this file. Describe it above. If it
 #   is for operators, also add it to the usage in that table, and to servers.sh as the opening comment there says.
 # - A new status fact is printed by print_status, and listed in the comment of that function. servers.sh reads it.

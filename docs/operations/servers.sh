@@ -6,8 +6,9 @@
 # A replica may start only if its master runs, or has been replaced or given up. require_master applies both rules.
 # - A new action gets its work on a server from server.sh. Here it needs a line in USAGE and in the last `case` of this
 #   file. `perform` runs it in the installed server.sh, unless it has a line there. If it starts a node, also add it to
-#   the first `case` in on_each, and to the `case` at the end that reads the status.
-# - A new status fact is printed and listed by print_status in server.sh. Read it here with has_fact or servers_with.
+#   the first `case` in on_each, and to the `case` at the end that reads the status. If its failure leaves a server out
+#   of service, add it to the second `case` in on_each, so that no further server is changed.
+# - A new status fact is printed and listed by print_status in server.sh. Test for it here with has_fact or servers_with.
 set -eu
 SERVERS='10.0.0.11 10.0.0.12 10.0.0.13'
 USAGE='usage: servers.sh ACTION [SERVER...]    on all servers, or on those named; server.sh describes the actions:
