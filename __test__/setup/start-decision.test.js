@@ -111,6 +111,12 @@ describe('servers.sh install refuses a master', LINUX, () => {
       saved(900),
       running(5, SENTINEL)
     ],
+    [
+      'that has crashed, behind a replica that saved a later id at its stop',
+      STOPPED_IS_NEWER,
+      saved(5),
+      stopped('900 later 60', 'saved-at-stop')
+    ],
     ['behind a stopped replica, beside a new server', STOPPED_IS_NEWER, saved(5), saved(900), NOT_INSTALLED],
     ['behind a replica with an append-only file', STOPPED_IS_NEWER, saved(5), saved(900, 'append-only')],
     ['that replies while it loads an old snapshot', STOPPED_IS_NEWER, loading, saved(900)],

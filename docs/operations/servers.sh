@@ -3,12 +3,14 @@
 #
 # For maintainers: this script runs on the operator's machine. It compares the servers, decides which may start and in
 # which order, and has server.sh act on each. A master may start only if no replica has newer data, which it would erase.
-# A replica may start only if its master runs, or has been replaced or given up. require_master applies both rules.
+# A replica may start only if its master runs, or has been replaced or given up. require_master applies both rules,
+# and the comments in protect_replicas give the exceptions to the first.
 # - A new action gets its work on a server from server.sh. Here it needs a line in USAGE and in the last `case` of this
 #   file. `perform` runs it in the installed server.sh, unless it has a line there. If it starts a node, also add it to
 #   the first `case` in on_each, and to the `case` at the end that reads the status. If its failure leaves a server out
 #   of service, add it to the second `case` in on_each, so that no further server is changed.
 # - A new status fact is printed and listed by print_status in server.sh. Test for it here with has_fact or servers_with.
+#   Its values are in $temporary/status.
 set -eu
 SERVERS='10.0.0.11 10.0.0.12 10.0.0.13'
 USAGE='usage: servers.sh ACTION [SERVER...]    on all servers, or on those named; server.sh describes the actions:
