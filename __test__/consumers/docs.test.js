@@ -232,7 +232,7 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
   it('build an image that runs on a read-only file system', LONG, async () => {
     const app = makeApp('image', empty);
     assert.equal((await type(app, printed.swap)).code, 0);
-    const [, lines] = /^```dockerfile\n(.*?)^```$/ms.exec(textOf('MIGRATION.md')) ?? [];
+    const [, lines] = /^```dockerfile\n(.*?)^```$/ms.exec(textOf('docs/installation.md')) ?? [];
     const build = path.join(home, 'build');
     fs.mkdirSync(build);
     for (const line of String(lines).trim().split('\n')) {
