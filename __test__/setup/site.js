@@ -97,7 +97,8 @@ class Site {
     fs.copyFileSync(await tarball, path.join(folder, 'package.tgz'));
     await site.sh(`mkdir -p node_modules/.bin node_modules/${OURS}; cp ${__dirname}/app.js .
       tar -xzf package.tgz --strip-components 1 -C node_modules/${OURS}
-      ln -s ../${OURS}/cli/redis-native.js node_modules/.bin/redis-native; chmod +x node_modules/.bin/*`);
+      chmod +x node_modules/${OURS}/cli/redis-native.js
+      cp ${__dirname}/redis-native.sh node_modules/.bin/redis-native`);
     return site;
   }
 
