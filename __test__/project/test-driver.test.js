@@ -165,6 +165,13 @@ describe('npm test', () => {
     assert.match(stdout.split('=== summary')[1], /one\.test\.js:1: bad: first second$/m);
   });
 
+  it('keeps the beginning and the end of a long error in the summary', () => {
+    const { stdout } = runDriver(
+      `it('bad', () => { throw new Error('the command ' + 'output '.repeat(1000) + 'the cause'); });`
+    );
+    assert.match(stdout.split('=== summary')[1], /: bad: the command .{1,700} the cause$/m);
+  });
+
   it('names the suites of a failed test', () => {
     const { stdout } = runDriver(`describe('outer', { concurrency: true }, () => {
       describe('first', () => it('bad', async () => { await new Promise(setImmediate); throw new Error('why'); }));

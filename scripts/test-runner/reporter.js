@@ -17,7 +17,17 @@ const path = require('node:path');
 const REPORT_FD = 3;
 /** Node.js 20 reports the tests that --test-name-pattern leaves out as skipped, with this reason. */
 const FILTERED = 'test name does not match pattern';
-const MAX_MESSAGE_LENGTH = 300;
+/** The summary has this many characters from each end of a long message. */
+const EXCERPT_LENGTH = 300;
+
+/**
+ * Removes the middle of a long message, because the output of a failed command usually ends with the cause.
+ * @param {string} message
+ */
+function shorten(message) {
+  if (message.length <= 2 * EXCERPT_LENGTH) return message;
+  return `${message.slice(0, EXCERPT_LENGTH)} ... ${message.slice(-EXCERPT_LENGTH)}`;
+}
 
 /**
  * @param {{file?: string, line?: number, details: {error: Error & {signal?: string}}}} test
@@ -25,7 +35,7 @@ const MAX_MESSAGE_LENGTH = 300;
  */
 function describeFailure({ file = '', line, details: { error } }, title) {
   const message = String(/** @type {Error | undefined} */ (error.cause)?.message ?? error.message);
-  const oneLine = message.replaceAll(/\s+/g, ' ').slice(0, MAX_MESSAGE_LENGTH);
+  const oneLine = shorten(message.replaceAll(/\s+/g, ' '));
   return `${path.relative('', file)}:${line}: ${title}: ${oneLine}${error.signal ? ` (${error.signal})` : ''}`;
 }
 
