@@ -232,10 +232,13 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
   it('build an image that runs on a read-only file system', LONG, async () => {
     const app = makeApp('image', empty);
     assert.equal((await type(app, printed.swap)).code, 0);
-    const [, lines] = /^```dockerfile\n(.*?)^```$/ms.exec(textOf('docs/installation.md')) ?? [];
+    // The workflow builds a real image from the same page.
+    const [, page] = /```dockerfile.* \.\.\/(\S+)$/m.exec(textOf('.github/workflows/artifacts.yml'));
+    const [, lines] = /^```dockerfile\n(.*?)^```$/ms.exec(textOf(page)) ?? [];
+    assert.ok(lines, `${page} has no Dockerfile`);
     const build = path.join(home, 'build');
     fs.mkdirSync(build);
-    for (const line of String(lines).trim().split('\n')) {
+    for (const line of lines.trim().split('\n')) {
       const [instruction, ...words] = line.split(' ');
       const sources = words.slice(0, -1);
       if (instruction === 'COPY')
