@@ -268,6 +268,8 @@ describe('the deployment of docs/operations.md and docs/maintenance.md', {
     await installByHand(site);
     const leaked = [await idleLogin(site, 'app', SERVERS[0]), await idleLogin(site, 'operator', SERVERS[0])];
     const sessions = async () => (await site.sh(`cli -h ${SERVERS[0]} client list`)).match(/idle-\w+/g);
+    // Redis reports ages in whole seconds, so a younger login may not count as older than the new passwords.
+    await site.until(`cli -h ${SERVERS[0]} client list`, /name=idle-app age=(?:[3-9]|\d{2,}) /);
 
     await site.sh('cp app.env ~/old.env; redis-native move passwords');
     await installByHand(site);
