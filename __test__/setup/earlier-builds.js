@@ -3,8 +3,10 @@
 const { execSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
+const { gitOutput } = require('../../scripts/common/git');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { unlessLongRun } = require('../support/long-tests');
 
 /** The builds whose Compose folders have no restart delay. */
 const WITHOUT_DELAY = [
@@ -23,11 +25,33 @@ const COMMITS = [
   'a90f1cbc769142744f9c9aafd93e0d62253cae1c',
   '10ee9b3cc5dbc1f59d2c41f8f6d9455a1f146d37',
   '8281216ee50941cc5989c17bfd0e378a1cb8ac65',
-  'e2af1d13f31e263ae0591a8366618771067d2dd3'
+  'e2af1d13f31e263ae0591a8366618771067d2dd3',
+  'a7ee1cb0e1f9f9e4967ce2b13acf144af0dfc7ea'
 ];
 
+/** Takes the place of a commit, for the code in this folder. It needs no history. */
+const CURRENT = 'current';
+
+/**
+ * Returns the option `skip` of a test that unpacks these commits. CI skips nothing: it fetches a commit that a shallow
+ * clone lacks, or fails.
+ */
+function unlessInHistory(...commits) {
+  const isMissing = (commit) => commit !== CURRENT && gitOutput('cat-file', '-e', commit) === undefined;
+  return (
+    process.env.CI !== 'true' &&
+    commits.some(isMissing) &&
+    "needs earlier commits of the project's git history"
+  );
+}
+
+/** Returns the options of a test that runs for many commits. All except `usual` are slow variants. */
+const optionsFor = (commit, usual) => ({
+  skip: (commit !== usual && unlessLongRun) || unlessInHistory(commit)
+});
+
 /** @type {Map<string, string>} the folder of each commit that has been unpacked */
-const builds = new Map();
+const builds = new Map([[CURRENT, ROOT]]);
 
 function buildOf(commit) {
   if (builds.has(commit)) return builds.get(commit);
@@ -61,4 +85,4 @@ function writeFolder(commit, folder, options) {
   }
 }
 
-module.exports = { COMMITS, WITHOUT_DELAY, writeFolder };
+module.exports = { COMMITS, CURRENT, WITHOUT_DELAY, optionsFor, unlessInHistory, writeFolder };

@@ -13,7 +13,7 @@ const { writeFiles } = require('../../cli/deployment/file-access');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { LONG } = require('../support/long-tests');
 const { runCommand } = require('../support/run-command');
-const { COMMITS, WITHOUT_DELAY, writeFolder } = require('./earlier-builds');
+const { COMMITS, WITHOUT_DELAY, unlessInHistory, writeFolder } = require('./earlier-builds');
 const { ONE_PER_CORE, OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
 
 const APP = '. ./app.env';
@@ -45,7 +45,7 @@ describe('the folder of an earlier build', LONG, () => {
     return [names().join(), ...kept.map((name) => `${name}:\n${settingsIn(name)}`)];
   }
 
-  it('has nothing that the installed builds lack', () => {
+  it('has nothing that the installed builds lack', { skip: unlessInHistory(...COMMITS) }, () => {
     const covered = INSTALLED.flatMap(traitsOf);
     for (const commit of COMMITS) {
       const uncovered = traitsOf(commit).filter((trait) => !covered.includes(trait));
@@ -54,7 +54,9 @@ describe('the folder of an earlier build', LONG, () => {
   });
 
   for (const commit of COMMITS) {
-    it(`gets the current files, and keeps its passwords: ${commit.slice(0, 7)}`, async () => {
+    it(`gets the current files, and keeps its passwords: ${commit.slice(0, 7)}`, {
+      skip: unlessInHistory(commit)
+    }, async () => {
       const { cwd, names, read } = folderOf(commit);
       const [, password] = /^user operator on >(\w+)/m.exec(read('redis/redis.conf'));
       const current = temporaryFolder('current-folder-');
@@ -79,7 +81,9 @@ describe('the folder of an earlier build', LONG, () => {
 
 describe('a deployment of an earlier build', { concurrency: ONE_PER_CORE }, () => {
   for (const commit of INSTALLED) {
-    it(`is updated without a restart: ${commit.slice(0, 7)}`, { skip: noSite }, async (t) => {
+    it(`is updated without a restart: ${commit.slice(0, 7)}`, {
+      skip: noSite || unlessInHistory(commit)
+    }, async (t) => {
       const site = await Site.start(t, 'redis-7.0');
       writeFolder(commit, path.join(site.folder, 'deployment'), { hosts: SERVERS });
       await site.sh(`PATH="$PWD/node_modules/.bin:$PATH"
@@ -116,7 +120,8 @@ cd deployment
     });
   }
 
-  it('gets the restart delay with Docker Compose, and then survives a crash', { skip: noSite }, async (t) => {
+  const skip = noSite || unlessInHistory(WITHOUT_DELAY.at(-1));
+  it('gets the restart delay with Docker Compose, and then survives a crash', { skip }, async (t) => {
     const site = await Site.start(t, 'redis-7.0');
     writeFolder(WITHOUT_DELAY.at(-1), path.join(site.folder, 'deployment'), {
       hosts: SERVERS,

@@ -1,17 +1,17 @@
 'use strict';
 
-// The deployment folder of an earlier build, for tests that edit it and run `setup` in it. No server runs.
+// A deployment folder of this build or an earlier one, for tests that edit it and run `setup` in it. No server runs.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { inOneLine, runCommand } = require('../support/run-command');
-const { writeFolder } = require('./earlier-builds');
+const { CURRENT, writeFolder } = require('./earlier-builds');
 
 const HOSTS = ['127.0.0.41', '127.0.0.42', '127.0.0.43'];
 
-function folderOf(commit, { compose = true } = {}) {
+function folderOf({ commit = CURRENT, compose = true } = {}) {
   const cwd = temporaryFolder('update-');
   writeFolder(commit, cwd, { hosts: HOSTS.map((host) => `${host}:1`), compose });
   const read = (name) => fs.readFileSync(path.join(cwd, name), 'utf8');

@@ -11,7 +11,6 @@ const { writeFiles } = require('../../cli/deployment/file-access');
 const { DeploymentFolder } = require('../../cli/deployment/folder');
 const { filesOf } = require('../../cli/setup/files');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { COMMITS } = require('./earlier-builds');
 const { HOSTS, assertRefused, folderOf } = require('./edited-folder');
 
 function link({ cwd }, name, target) {
@@ -21,7 +20,7 @@ function link({ cwd }, name, target) {
 
 /** Returns a folder in which every file is a link to another place. */
 function linkedFolder() {
-  const folder = folderOf(COMMITS.at(-1));
+  const folder = folderOf();
   const elsewhere = temporaryFolder('targets-');
   fs.cpSync(folder.cwd, elsewhere, { recursive: true });
   for (const name of Object.keys(folder.contents())) link(folder, name, path.join(elsewhere, name));
@@ -68,7 +67,7 @@ it('setup keeps a copy of each key or certificate that it replaces through a lin
 });
 
 it('setup accepts a link between two files only if they need the same contents', async () => {
-  const folder = folderOf(COMMITS.at(-1));
+  const folder = folderOf();
   link(folder, `${HOSTS[1]}/server.sh`, `../${HOSTS[0]}/server.sh`);
   assert.equal((await folder.setup('--update')).code, 0);
 
@@ -77,7 +76,7 @@ it('setup accepts a link between two files only if they need the same contents',
 });
 
 it('setup does not replace a target that is no regular file', async () => {
-  const folder = folderOf(COMMITS.at(-1));
+  const folder = folderOf();
   execFileSync('mkfifo', ['pipe'], { cwd: folder.cwd });
   link(folder, 'proxy/proxy.sh', '../pipe');
   await assertRefused(folder, /proxy\/proxy\.sh: it is not a regular file/);
@@ -101,7 +100,7 @@ it('servers.sh uploads the targets of links', async () => {
 });
 
 it('setup --replace keeps the links into the folder that it renames', async () => {
-  const folder = folderOf(COMMITS.at(-1));
+  const folder = folderOf();
   const links = [`${HOSTS[1]}/server.sh`, `${HOSTS[2]}/compose.yaml`, '127.0.0.44/sentinel/tls/ca.crt'];
   link(folder, links[0], `../${HOSTS[0]}/server.sh`);
   link(folder, links[1], `../${HOSTS[0]}/compose.yaml`);
@@ -114,7 +113,7 @@ it('setup --replace keeps the links into the folder that it renames', async () =
 });
 
 it('setup --replace does not overwrite a certificate that another server uses', async () => {
-  const folder = folderOf(COMMITS.at(-1));
+  const folder = folderOf();
   for (const name of ['redis/tls/redis.crt', 'redis/tls/redis.key'])
     link(folder, `${HOSTS[1]}/${name}`, `../../../${HOSTS[0]}/${name}`);
   await assertRefused(folder, /same file as 127\.0\.0\.41\/redis/, ['--replace', HOSTS[1], '127.0.0.44']);
@@ -179,7 +178,7 @@ it('the permission to write the target of a link is enough', (t) => {
 });
 
 it("servers.sh installs despite a link without a target, such as an editor's lock", async () => {
-  const folder = folderOf(COMMITS.at(-1));
+  const folder = folderOf();
   await folder.setup('--update');
   link(folder, `${HOSTS[0]}/redis/.#redis.conf`, 'user@host.1234');
   const bin = temporaryFolder('ssh-');

@@ -4,7 +4,6 @@
 
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
-const { COMMITS } = require('./earlier-builds');
 const { HOSTS, folderOf } = require('./edited-folder');
 const { sentinelsIn } = require('../../cli/deployment/env-file');
 
@@ -20,7 +19,7 @@ it('finds every address of a list', () => {
 });
 
 it('replaces an address after any separator, and leaves a comment about it', async () => {
-  const { edit, read, setup } = folderOf(COMMITS.at(-1));
+  const { edit, read, setup } = folderOf();
   const [first, old, last] = HOSTS;
   const linesWith = (host) =>
     SEPARATORS.map((separator) => `${lineOf([first, host, last], separator)} # ${old}:20001 is lost\n`).join(

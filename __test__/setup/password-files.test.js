@@ -10,15 +10,14 @@ const { DeploymentFolder } = require('../../cli/deployment/folder');
 const { planPasswordFiles, replaceInFolder } = require('../../cli/deployment/password-files');
 const { hashRuleOf } = require('../../cli/deployment/redis-conf');
 const { withPasswords } = require('../../cli/setup/template');
-const { longOnly } = require('../support/long-tests');
 const { inOneLine } = require('../support/run-command');
-const { COMMITS } = require('./earlier-builds');
+const { COMMITS, CURRENT, optionsFor } = require('./earlier-builds');
 const { folderOf } = require('./edited-folder');
 
 const PASSWORD = /[\da-f]{48}/g;
 
-function enterFolder(commit = COMMITS.at(-1)) {
-  const folder = folderOf(commit);
+function enterFolder(commit) {
+  const folder = folderOf({ commit });
   process.chdir(folder.cwd);
   return folder;
 }
@@ -55,15 +54,19 @@ for (const password of ["it's", 'a "b"\\$&=ä#', 'app']) {
   });
 }
 
-for (const commit of [COMMITS.at(-1), ...longOnly(...COMMITS.slice(0, -1))]) {
-  it(`leaves no old password, also in the operator's variables: ${commit.slice(0, 7)}`, () => {
-    const { contents, edit } = enterFolder(commit);
-    edit(/app\.env/, (text) => `${text}ARGS="--pass=${text.match(PASSWORD)[0]}" # ours\n`);
-    const passwords = () => Object.values(contents()).join().match(PASSWORD) ?? [];
+for (const commit of [CURRENT, ...COMMITS]) {
+  it(
+    `leaves no old password, also in the operator's variables: ${commit.slice(0, 7)}`,
+    optionsFor(commit, CURRENT),
+    () => {
+      const { contents, edit } = enterFolder(commit);
+      edit(/app\.env/, (text) => `${text}ARGS="--pass=${text.match(PASSWORD)[0]}" # ours\n`);
+      const passwords = () => Object.values(contents()).join().match(PASSWORD) ?? [];
 
-    replace(Object.fromEntries(passwords().map((old, n) => [old, `new${n}`])));
-    assert.deepEqual(passwords(), []);
-  });
+      replace(Object.fromEntries(passwords().map((old, n) => [old, `new${n}`])));
+      assert.deepEqual(passwords(), []);
+    }
+  );
 }
 
 it('names each password that it cannot replace, and changes no file', () => {

@@ -4,14 +4,13 @@
 
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
-const { COMMITS } = require('./earlier-builds');
 const { HOSTS, assertRefused, folderOf } = require('./edited-folder');
 
 const [OLD, NEW] = [HOSTS[0], '127.0.0.44'];
 const REPLACE = ['--replace', OLD, NEW];
 
 it('repeats only a replacement that has happened', async () => {
-  const folder = folderOf(COMMITS.at(-1));
+  const folder = folderOf();
   assert.equal((await folder.setup(...REPLACE)).code, 0);
   const replaced = folder.contents();
   folder.edit(/app\.env/, (text) => text.replace(NEW, OLD));
@@ -22,7 +21,7 @@ it('repeats only a replacement that has happened', async () => {
 });
 
 it('replaces the address in every spelling of a list, and nothing else', async () => {
-  const { edit, read, setup } = folderOf(COMMITS.at(-1));
+  const { edit, read, setup } = folderOf();
   const linesWith = (host) => `OTHER_HOST=${OLD}
 OTHER_ADDRESSES=x${OLD}:1,${OLD}0:1
 JAMBONES_REDIS_NAT_MAP='${host}:1=${host}:101'
@@ -35,7 +34,7 @@ JAMBONES_REDIS_SENTINELS=${HOSTS[1]}:20001, ${host}:20001
 });
 
 it('refuses a list of Sentinels without the old address, until it has the new one', async () => {
-  const folder = folderOf(COMMITS.at(-1));
+  const folder = folderOf();
   folder.edit(/app\.env/, (text) => text.replace(OLD, '$FIRST'));
   await assertRefused(folder, /JAMBONES_REDIS_SENTINELS in app\.env has no address/, REPLACE);
 
@@ -44,7 +43,7 @@ it('refuses a list of Sentinels without the old address, until it has the new on
 });
 
 it('replaces an address that other variables refer to', async () => {
-  const { edit, read, setup } = folderOf(COMMITS.at(-1));
+  const { edit, read, setup } = folderOf();
   const linesWith = (host) => `FIRST="${host}:20001"\nJAMBONES_REDIS_SENTINELS=$FIRST,${HOSTS[1]}:20001\n`;
   edit(/app\.env/, () => linesWith(OLD));
 

@@ -1,6 +1,6 @@
 'use strict';
 
-// `setup --update` in folders that earlier builds wrote and operators edited. No server runs.
+// `setup --update` in folders that this build or an earlier one wrote, and that operators edited. No server runs.
 
 const assert = require('node:assert/strict');
 const { execFileSync } = require('node:child_process');
@@ -10,7 +10,7 @@ const path = require('node:path');
 const { describe, it } = require('node:test');
 const { createCa } = require('../../cli/setup/certificates');
 const { LONG, longOnly } = require('../support/long-tests');
-const { COMMITS, WITHOUT_DELAY } = require('./earlier-builds');
+const { COMMITS, CURRENT, WITHOUT_DELAY, optionsFor, unlessInHistory } = require('./earlier-builds');
 const { HOSTS, assertRefused, folderOf } = require('./edited-folder');
 
 const TEMPLATE = fs.readFileSync(path.join(__dirname, '../../docs/operations/compose.yaml'), 'utf8');
@@ -22,9 +22,9 @@ const fromWindows = (text) => `\uFEFF${text.replaceAll('\n', '\r\n')}`;
 
 describe('setup --update and the restart delay', () => {
   for (const commit of COMMITS) {
-    const options = commit === WITHOUT_DELAY.at(-1) ? {} : LONG;
+    const options = optionsFor(commit, WITHOUT_DELAY.at(-1));
     it(`adds it once, and keeps the image: ${commit.slice(0, 7)}`, options, async () => {
-      const { edit, read, setup } = folderOf(commit);
+      const { edit, read, setup } = folderOf({ commit });
       edit(/compose/, (text) => text.replace('redis:8.8', 'valkey/valkey:9'));
       edit(/compose/, (text) => text.replaceAll('redis-server', 'valkey-server'));
       edit(/42.*compose/, (text) => fromWindows(text.replaceAll('\n', ' \n').trimEnd()));
@@ -41,8 +41,10 @@ describe('setup --update and the restart delay', () => {
     });
   }
 
-  it('keeps an edited file, and prints the missing lines', async () => {
-    const { edit, read, setup } = folderOf(WITHOUT_DELAY.at(-1));
+  it('keeps an edited file, and prints the missing lines', {
+    skip: unlessInHistory(WITHOUT_DELAY.at(-1))
+  }, async () => {
+    const { edit, read, setup } = folderOf({ commit: WITHOUT_DELAY.at(-1) });
     edit(/42.*compose/, (text) => text.replace('--dir /data', '$& --loglevel verbose # sleep 10'));
     edit(/42.*compose/, (text) => text.replace('/etc/redis/sentinel.conf', 'sleep 5; $&'));
     edit(/42.*compose/, (text) => text.replace(/^volumes:/m, '  backup:\n    command: sleep 3600\n\n$&'));
@@ -61,7 +63,7 @@ describe('setup --update and the restart delay', () => {
     ['the default of down-after-milliseconds', '', 37]
   ]) {
     it(`prints a longer one for ${name}, and then accepts it`, async () => {
-      const { edit, setup } = folderOf(COMMITS.at(-1));
+      const { edit, setup } = folderOf();
       edit(/42.*sentinel\.conf/, (text) => text.replace(/^sentinel down-after.*/m, line));
 
       const { stdout, text } = await setup('--update');
@@ -80,21 +82,21 @@ describe('setup --update and a folder that it would misread', () => {
 
   for (const name of [`${HOSTS[0]}.bak`, '0-saved']) {
     it(`names a copy of a server's folder: ${name}`, async () => {
-      const folder = folderOf(COMMITS.at(-1));
+      const folder = folderOf();
       copyServer(folder, name);
       await assertRefused(folder, new RegExp(`The folder ${name} `));
     });
   }
 
   it('names a copy of a server that has been replaced since', async () => {
-    const folder = folderOf(COMMITS.at(-1));
+    const folder = folderOf();
     copyServer(folder, 'saved');
     folder.edit(/^saved.*\.conf/, (text) => text.replaceAll(HOSTS[0], '127.0.0.40'));
     await assertRefused(folder, /The folder saved /);
   });
 
   it("accepts a server's folder that was only renamed", async () => {
-    const { cwd, read, setup } = folderOf(COMMITS.at(-1));
+    const { cwd, read, setup } = folderOf();
     fs.renameSync(path.join(cwd, HOSTS[2]), path.join(cwd, 'third'));
 
     assert.equal((await setup('--update')).code, 0);
@@ -107,7 +109,7 @@ describe('setup --update and a folder that it would misread', () => {
     ['redis', `replica-announce-ip ${HOSTS[1]} # zone b`]
   ]) {
     it(`names the line "${line}" of ${kind}.conf`, async () => {
-      const folder = folderOf(COMMITS.at(-1));
+      const folder = folderOf();
       folder.edit(new RegExp(`42.*${kind}\\.conf`), (text) => `${text}${line}\n`);
       await assertRefused(folder, new RegExp(`"${line}" in ${HOSTS[1]}/${kind}/${kind}\\.conf`));
     });
@@ -123,7 +125,7 @@ describe('setup and the bytes of a file', () => {
   }
 
   it("keeps the operator's own files", async () => {
-    const folder = folderOf(COMMITS.at(-1));
+    const folder = folderOf();
     const own = {
       'backup.key': BINARY,
       'notes.yaml': fromWindows('a: b\n'),
@@ -144,10 +146,10 @@ describe('setup and the bytes of a file', () => {
       assert.deepEqual(bytesOf(folder, name), Buffer.from(bytes), name);
   });
 
-  for (const commit of COMMITS) {
-    const options = commit === COMMITS.at(-1) ? {} : LONG;
+  for (const commit of [CURRENT, ...COMMITS]) {
+    const options = optionsFor(commit, CURRENT);
     it(`converts the line ends of the deployment's files: ${commit.slice(0, 7)}`, options, async () => {
-      const folder = folderOf(commit);
+      const folder = folderOf({ commit });
       for (const name of ['proxies', 'plain.env', 'tls.env', `${HOSTS[0]}/revisions`])
         write(folder, name, '# a\n');
       assert.equal((await folder.setup('--update')).code, 0);
@@ -161,13 +163,13 @@ describe('setup and the bytes of a file', () => {
   }
 
   it('keeps a key of the deployment that is not text', async () => {
-    const folder = folderOf(COMMITS.at(-1));
+    const folder = folderOf();
     write(folder, 'ca.key', BINARY);
     assert.deepEqual([(await folder.setup('--update')).code, bytesOf(folder, 'ca.key')], [0, BINARY]);
   });
 
   it('keeps characters in any encoding when it edits a file', async () => {
-    const folder = folderOf(COMMITS.at(-1));
+    const folder = folderOf();
     const lines = Buffer.concat([Buffer.from('# Zürich\n', 'latin1'), Buffer.from('syslog-ident voilà💀\n')]);
     const names = [`${HOSTS[0]}/redis/redis.conf`, `${HOSTS[0]}/compose.yaml`, 'app.env'];
     for (const name of names)
@@ -181,7 +183,7 @@ describe('setup and the bytes of a file', () => {
   });
 
   it('names a file that it has to edit but that is not text, and continues once it is', async () => {
-    const folder = folderOf(COMMITS.at(-1));
+    const folder = folderOf();
     const variables = folder.read('app.env');
     const utf16 = Buffer.from(fromWindows(variables), 'utf16le');
     write(folder, 'tls.env', utf16);
@@ -204,7 +206,7 @@ describe('setup and a damaged source', () => {
 
   /** Damages one file at a time, in a folder whose scripts an update would replace. */
   async function assertEachRefused(damages) {
-    const folder = folderOf(COMMITS.at(-1));
+    const folder = folderOf();
     folder.edit(/^servers\.sh$/, (text) => `${text}# an earlier build\n`);
     for (const [n, [name, damage, reason]] of damages.entries()) {
       const file = path.join(folder.cwd, name);
@@ -233,7 +235,7 @@ describe('setup and a damaged source', () => {
     ));
 
   it('accepts another CA only beside the current one, or for new certificates', async () => {
-    const folder = folderOf(COMMITS.at(-1));
+    const folder = folderOf();
     const [current, other] = [folder.read('ca.crt'), createCa()];
     folder.edit(/^ca\.crt$/, () => other.crt);
     await assertRefused(folder, /ca\.crt lacks the CA of 127\.0\.0\.41\/redis\/tls\/redis\.crt/);
@@ -265,7 +267,7 @@ describe('setup and a damaged source', () => {
     assertEachRefused(SETTINGS.map((name) => [name, overLimit, 'is larger than 1 MiB'])));
 
   it('restores an emptied server.env from the others, and does not guess if all are empty', async () => {
-    const folder = folderOf(COMMITS.at(-1));
+    const folder = folderOf();
     folder.edit(/server\.env/, (text) => text.replace('ACCOUNT=redis', 'export ACCOUNT="valkey" # ours'));
     folder.edit(/42.server\.env/, () => '');
     folder.edit(/41.server\.env/, () => Buffer.alloc(300));
@@ -282,7 +284,7 @@ describe('setup and a damaged source', () => {
 
 describe('setup and an edit in a generated file', () => {
   function systemdFolder() {
-    const folder = folderOf(COMMITS.at(-1), { compose: false });
+    const folder = folderOf({ compose: false });
     return folder.setup('--update').then(() => folder);
   }
 
@@ -310,7 +312,7 @@ describe('setup and an edit in a generated file', () => {
   });
 
   it('corrects PROGRAM together with a mistyped ACCOUNT, but keeps an own one in /usr/bin', async () => {
-    const { edit, read, setup } = folderOf(COMMITS.at(-1), { compose: false });
+    const { edit, read, setup } = folderOf({ compose: false });
     edit(/43.server\.env/, (text) => text.replace('/redis-server', '/valkey8-server'));
     for (const account of ['valky', 'valkey']) {
       edit(/41.server\.env/, (text) => text.replace(/(?<=^ACCOUNT=).*/m, account));
@@ -338,7 +340,7 @@ describe('setup and an edit in a generated file', () => {
 });
 
 it('setup --update reads and changes the last of repeated directives', async () => {
-  const { edit, read, setup } = folderOf(COMMITS.at(-1));
+  const { edit, read, setup } = folderOf();
   edit(/41.*redis\.conf/, (text) => `${text}TLS-PORT 2\nrepl-diskless-sync-delay 0\n`);
 
   assert.equal((await setup('--update')).code, 0);
@@ -363,7 +365,7 @@ describe('setup --update and the passwords', () => {
     ['after a deleted one', (text) => text.replace(/ >\w+/g, ' >earlier$& <earlier'), LONG]
   ]) {
     it(`reads them if they are ${name}`, options ?? {}, async () => {
-      const folder = folderOf(COMMITS.at(-1));
+      const folder = folderOf();
       const before = passwordsIn(withPasswords(folder));
       folder.edit(/\.conf$/, change);
       // An earlier update has generated these.
@@ -377,7 +379,7 @@ describe('setup --update and the passwords', () => {
 
   it('quotes one with special characters for the shell', async () => {
     const password = `a$b 'c'#$&`;
-    const { cwd, edit, setup } = folderOf(COMMITS.at(-1));
+    const { cwd, edit, setup } = folderOf();
     edit(/\.conf$/, (text) => text.replace(/(?<=^user operator on )>\w+/m, () => `">${password}"`));
 
     assert.equal((await setup('--update')).code, 0);
@@ -387,7 +389,7 @@ describe('setup --update and the passwords', () => {
 
   it('keeps the spaces of Unicode in one, also at the end of a file', async () => {
     const password = '\u00a0a\u2003b\u2028C\ufeff\u00a0';
-    const { edit, read, setup } = folderOf(COMMITS.at(-1));
+    const { edit, read, setup } = folderOf();
     const lines = `user operator on +@all >${password}\nmasterauth ${password}\n`;
     edit(
       /redis\.conf$/,
@@ -400,8 +402,9 @@ describe('setup --update and the passwords', () => {
   });
 
   for (const args of [['--update'], ['--renew'], ['--replace', HOSTS[1], '127.0.0.44']]) {
-    it(`changes nothing if it cannot read one: ${args[0]}`, args[0] === '--update' ? {} : LONG, async () => {
-      const { contents, edit, setup } = folderOf(WITHOUT_DELAY.at(-1));
+    const skip = (args[0] !== '--update' && LONG.skip) || unlessInHistory(WITHOUT_DELAY.at(-1));
+    it(`changes nothing if it cannot read one: ${args[0]}`, { skip }, async () => {
+      const { contents, edit, setup } = folderOf({ commit: WITHOUT_DELAY.at(-1) });
       edit(/sentinel\.conf/, (text) => text.replace(/(?<=^user app on )>\w+/m, `#${sha256('unknown')}`));
       const before = contents();
 
