@@ -1,9 +1,9 @@
 'use strict';
 
-const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { readArguments, refuse } = require('./common/flags');
+const { projectFiles } = require('./common/project-files');
 const { ROOT } = require('./common/root');
 
 const USAGE = `usage: node scripts/set-version.js VERSION
@@ -11,7 +11,7 @@ const USAGE = `usage: node scripts/set-version.js VERSION
 
 /** In JSON and TOML: what stands before a version of ours, and the version. */
 const OWN_VERSION = /("(?:@jambonz\/redis-native[\w-]*|redis-native)",?\s+"?version"? ?[:=] ")[^"]+/g;
-const FILES = ['package.json', 'package-lock.json', 'npm/*/package.json', 'Cargo.toml', 'Cargo.lock'];
+const MANIFESTS = /^(?:(?:npm\/[^/]+\/)?package\.json|package-lock\.json|Cargo\.toml|Cargo\.lock)$/;
 
 /** @param {string} name @param {RegExp} old @param {string} text */
 function replaceIn(name, old, text) {
@@ -21,6 +21,5 @@ function replaceIn(name, old, text) {
 
 const [version = ''] = readArguments(USAGE, { allowPositionals: true }).positionals;
 if (!/^\d+\.\d+\.\d+$/.test(version)) refuse(USAGE, `VERSION must look like 1.2.3, not "${version}".`);
-const names = execFileSync('git', ['ls-files', ...FILES], { cwd: ROOT, encoding: 'utf8' });
-for (const name of names.trim().split('\n')) replaceIn(name, OWN_VERSION, `$01${version}`);
+for (const name of projectFiles(MANIFESTS)) replaceIn(name, OWN_VERSION, `$01${version}`);
 replaceIn('CHANGELOG.md', /^## .*unreleased$/im, `## ${version} - ${new Date().toISOString().slice(0, 10)}`);

@@ -6,16 +6,13 @@ const http = require('node:http');
 const path = require('node:path');
 const { fileURLToPath, pathToFileURL } = require('node:url');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { ROOT } = require('../../scripts/common/root');
+const { copyProjectFiles } = require('../../scripts/common/project-files');
 const { run } = require('./project');
-
-/** What no clone has. */
-const LOCAL = /^(?:\.git|node_modules|target|\.cache|.*\.(?:node|tgz))$/;
 
 /** @returns {string} a folder with the files of this checkout, as they are now, and nothing that was built */
 function copyCheckout() {
   const folder = path.join(temporaryFolder('consumers-checkout-'), 'redis-native');
-  fs.cpSync(ROOT, folder, { recursive: true, filter: (file) => !LOCAL.test(path.basename(file)) });
+  copyProjectFiles(folder);
   return folder;
 }
 

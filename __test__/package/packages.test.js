@@ -2,7 +2,6 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { before, describe, it } = require('node:test');
@@ -12,6 +11,7 @@ const { check } = require('../../scripts/release/check-artifacts');
 const { host } = require('../../lib/connection/native/host');
 const { platformManifest, publishedManifest } = require('../../scripts/pack/manifest');
 const { packPlatform, packRoot, packWithBinary, unpack } = require('../../scripts/pack');
+const { gitOutput } = require('../../scripts/common/git');
 const { packVendor } = require('../../scripts/cross/pack-vendor');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 
@@ -185,11 +185,10 @@ describe('the tarball of npm run pack:vendor', () => {
     new Redis({ lazyConnect: true }).disconnect();
   });
 
-  it('is named after its version, commit and content', async () => {
-    const [, commit] = /^jambonz-redis-native-[\d.]+-(\w{7})-\w{7}\.tgz$/.exec(path.basename(tarball)) ?? [];
-    const head = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: ROOT, encoding: 'utf8' });
+  it('is named after its version, its content and, in a clone, its commit', async () => {
+    const [, commit] = /^jambonz-redis-native-[\d.]+(?:-(\w{7}))?-\w{7}\.tgz$/.exec(path.basename(tarball));
     assert.ok(path.basename(tarball).includes(`-${manifest.version}-`));
-    assert.equal(commit, head.slice(0, 7));
+    assert.equal(commit, gitOutput('rev-parse', 'HEAD')?.slice(0, 7));
     const smaller = await packVendor({ [host().abi]: binary }, path.dirname(tarball));
     assert.notEqual(path.basename(smaller), path.basename(tarball));
   });

@@ -4,18 +4,8 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-
-const ROOT = path.join(__dirname, '../..');
-const NOT_OURS = new Set(['node_modules', 'target', '.git', '.cache']);
-
-/** @param {string} folder @returns {string[]} all Markdown files below */
-function markdownIn(folder) {
-  return fs.readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const file = path.join(folder, entry.name);
-    if (entry.isDirectory()) return NOT_OURS.has(entry.name) ? [] : markdownIn(file);
-    return entry.name.endsWith('.md') ? [file] : [];
-  });
-}
+const { projectFiles } = require('../../scripts/common/project-files');
+const { ROOT } = require('../../scripts/common/root');
 
 /** @param {string} text @returns {string} without what is shown literally */
 const withoutCode = (text) =>
@@ -58,7 +48,7 @@ function problem(file, link) {
 }
 
 describe('links in Markdown files', () => {
-  for (const file of markdownIn(ROOT)) {
+  for (const file of projectFiles(/\.md$/).map((name) => path.join(ROOT, name))) {
     it(path.relative(ROOT, file), () => {
       assert.deepEqual(
         linksOf(file)

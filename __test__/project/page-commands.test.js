@@ -8,16 +8,12 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
 const { scripts } = require('../../package.json');
+const { projectFiles } = require('../../scripts/common/project-files');
 const { ROOT } = require('../../scripts/common/root');
 const { FILE: REFERENCE, commandsPage } = require('../../scripts/generate/commands');
 const { textOf } = require('../consumers/docs');
 
-const PAGES = execFileSync('git', ['ls-files', '*.md', ':!docs/THIRD_PARTY.md'], {
-  cwd: ROOT,
-  encoding: 'utf8'
-})
-  .trim()
-  .split('\n');
+const PAGES = projectFiles((name) => name.endsWith('.md') && name !== 'docs/THIRD_PARTY.md');
 const TEXT = PAGES.map(textOf).join('\n');
 const FLAG = /--[\w-]+/g;
 

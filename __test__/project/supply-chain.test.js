@@ -7,15 +7,12 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
+const { projectFiles } = require('../../scripts/common/project-files');
+const { ROOT } = require('../../scripts/common/root');
 
-const ROOT = path.join(__dirname, '../..');
 const read = (/** @type {string} */ file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
 const output = (program, ...args) =>
   execFileSync(program, args, { cwd: ROOT, encoding: 'utf8', stdio: 'pipe', maxBuffer: 2 ** 26 });
-const trackedFiles = (...patterns) =>
-  output('git', 'ls-files', ...patterns)
-    .trim()
-    .split('\n');
 
 describe('the supply chain', () => {
   it('has one Cargo.lock, which is up to date for every crate of the repository', () => {
@@ -23,8 +20,8 @@ describe('the supply chain', () => {
     const members = JSON.parse(metadata)
       .packages.filter(({ source }) => source === null)
       .map(({ manifest_path: manifest }) => path.relative(ROOT, manifest));
-    assert.deepEqual(trackedFiles('*Cargo.toml'), members.sort());
-    assert.deepEqual(trackedFiles('*Cargo.lock'), ['Cargo.lock']);
+    assert.deepEqual(projectFiles(/Cargo\.toml$/), members.sort());
+    assert.deepEqual(projectFiles(/Cargo\.lock$/), ['Cargo.lock']);
   });
 
   it('takes crates from crates.io only, each with its checksum', () => {
@@ -40,9 +37,9 @@ describe('the supply chain', () => {
   });
 
   it('has no page or message that passes an unowned package name to npx', () => {
-    const named = trackedFiles('*.md', 'cli', 'lib', '*.d.ts')
-      .filter((file) => fs.existsSync(path.join(ROOT, file)))
-      .flatMap((file) => [...read(file).matchAll(/\bnpx (?:--yes )?"?([^\s`:]+)/g)].map(([, name]) => name));
+    const named = projectFiles(/^(?:cli|lib)\/|\.(?:md|d\.ts)$/).flatMap((file) =>
+      [...read(file).matchAll(/\bnpx (?:--yes )?"?([^\s`:]+)/g)].map(([, name]) => name)
+    );
     const known = /^(?:file|@jambonz\/redis-native|@vercel\/ncc|esbuild)$/;
     assert.deepEqual(
       named.filter((name) => !known.test(name)),

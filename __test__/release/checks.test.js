@@ -4,7 +4,7 @@
 // the cross builds themselves and their glibc version are left to the workflows.
 
 const assert = require('node:assert/strict');
-const { execFile, execFileSync } = require('node:child_process');
+const { execFile } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
@@ -15,6 +15,7 @@ const { PLATFORMS, platformNamed } = require('../../lib/connection/native/platfo
 const { builtProfile } = require('../../scripts/build');
 const { projectWith, tryBinary } = require('../../scripts/cross/try-binary');
 const { check } = require('../../scripts/release/check-artifacts');
+const { copyProjectFiles } = require('../../scripts/common/project-files');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startServers } = require('../../scripts/smoke-test/servers');
@@ -81,12 +82,10 @@ describe('the steps of a release', () => {
   /** @returns {Promise<string>} a copy of the files that the steps read, after all steps that precede the check */
   async function prepared() {
     const folder = temporaryFolder('release-version-');
-    const patterns = ['*package*.json', '*Cargo.*', 'CHANGELOG.md', ...PAGES, 'scripts/*.js', 'lib/escape-*'];
-    const files = execFileSync('git', ['ls-files', ...patterns], { cwd: ROOT, encoding: 'utf8' });
-    for (const file of files.trim().split('\n')) fs.cpSync(path.join(ROOT, file), path.join(folder, file));
+    copyProjectFiles(folder, /package.*\.json$|Cargo\.|^\w+\.md$|^scripts\/|^lib\/escape-/);
 
     const [steps] = commandsWith('docs/building.md', 'set-version.js').split('node scripts/check-release.js');
-    await shell(folder, `git init --quiet && git add --all\nversion=${next}\n${steps}`);
+    await shell(folder, `version=${next}\n${steps}`);
     return folder;
   }
 

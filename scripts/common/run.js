@@ -6,17 +6,17 @@ const { ROOT } = require('./root');
 /** @typedef {{code: number, output: string}} Outcome */
 
 /**
- * Runs a program in the root of the repository, and passes its output through.
+ * Runs a program, by default in the root of the repository, and passes its output through.
  * @param {string} command
  * @param {string[]} args
- * @param {{capture?: boolean, aside?: boolean, env?: NodeJS.ProcessEnv, timeout?: number}} [options] capture: keep a copy
- *   of its standard output; aside: it goes to standard error; timeout: ms until it is told to end
+ * @param {{capture?: boolean, aside?: boolean, env?: NodeJS.ProcessEnv, timeout?: number, cwd?: string}} [options]
+ *   capture: keep a copy of its standard output; aside: it goes to standard error; timeout: ms until it is told to end
  * @returns {Promise<Outcome>}
  */
-function run(command, args, { capture = false, aside = false, env = process.env, timeout } = {}) {
+function run(command, args, { capture = false, aside = false, env = process.env, timeout, cwd = ROOT } = {}) {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
-      cwd: ROOT,
+      cwd,
       env,
       timeout,
       stdio: ['ignore', capture ? 'pipe' : aside ? 2 : 'inherit', 'inherit']

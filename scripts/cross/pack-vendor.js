@@ -2,7 +2,6 @@
 
 // Builds one tarball with the addons of one or more platforms, for an app's `vendor` folder.
 
-const { execFileSync } = require('node:child_process');
 const { createHash } = require('node:crypto');
 const fs = require('node:fs');
 const path = require('node:path');
@@ -16,6 +15,7 @@ const { LINUX, describePlan, makePlan } = require('./plan');
 const { vendoredManifest } = require('../pack/manifest');
 const { packTogether } = require('../pack');
 const { readArguments, refuse } = require('../common/flags');
+const { gitOutput } = require('../common/git');
 const { ensureDependencies } = require('../common/npm-packages');
 const { fail, say } = require('../common/output');
 const { ROOT } = require('../common/root');
@@ -34,28 +34,16 @@ const USAGE = `usage: npm run pack:vendor [-- options] [DESTINATION]
 /** @typedef {import('../../lib/connection/native/platforms').Platform} Platform */
 /** @typedef {Record<string, string>} Binaries files by platform */
 
-/** @returns {string} the commit, or nothing where there is no repository */
-function commit() {
-  try {
-    const args = ['rev-parse', '--short=7', 'HEAD'];
-    const options = {
-      cwd: ROOT,
-      encoding: /** @type {const} */ ('utf8'),
-      stdio: /** @type {const} */ ('pipe')
-    };
-    return `${execFileSync('git', args, options).trim()}-`;
-  } catch {
-    return '';
-  }
-}
-
 /**
- * The end of the file name: the commit and a hash of the content. npm does not reinstall a tarball whose name it
- * already knows, so each build needs its own name.
+ * The end of the file name: the commit, if this is a clone, and a hash of the content. npm does not reinstall a tarball
+ * whose name it already knows, so each build needs its own name.
  * @param {string} tarball
  */
-const identity = (tarball) =>
-  `${commit()}${createHash('sha256').update(fs.readFileSync(tarball)).digest('hex').slice(0, 7)}`;
+function identity(tarball) {
+  const commit = gitOutput('rev-parse', '--short=7', 'HEAD');
+  const hash = createHash('sha256').update(fs.readFileSync(tarball)).digest('hex').slice(0, 7);
+  return commit ? `${commit}-${hash}` : hash;
+}
 
 /**
  * @param {Binaries} binaries

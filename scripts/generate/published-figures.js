@@ -2,9 +2,9 @@
 
 // Writes measured figures into the documentation. Used by the benchmark and the chaos test.
 
-const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
+const { gitOutput } = require('../common/git');
 const { ROOT } = require('../common/root');
 
 /**
@@ -25,14 +25,11 @@ function writeSection(page, name, paragraphs) {
 /** @returns {string} the version of this package, with the measured commit if this is a clone */
 function measuredVersion() {
   const { version } = require('../../package.json');
-  const git = (/** @type {string[]} */ ...args) =>
-    execFileSync('git', args, { cwd: ROOT, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
-  try {
-    const changes = git('status', '--porcelain', '--untracked-files=no', '--', '.', ':!docs', ':!*.md');
-    return `${version} (${git('rev-parse', '--short', 'HEAD')}${changes ? ' with uncommitted changes' : ''})`;
-  } catch {
-    return version;
-  }
+  const commit = gitOutput('rev-parse', '--short', 'HEAD');
+  if (!commit) return version;
+
+  const changes = gitOutput('status', '--porcelain', '--untracked-files=no', '--', '.', ':!docs', ':!*.md');
+  return `${version} (${commit}${changes ? ' with uncommitted changes' : ''})`;
 }
 
 module.exports = { measuredVersion, writeSection };

@@ -1,12 +1,15 @@
 'use strict';
 
-const { execFileSync } = require('node:child_process');
+const fs = require('node:fs');
+const path = require('node:path');
 const { toolScript } = require('../common/npm-packages');
 const { say, since } = require('../common/output');
+const { copyProjectFiles, projectFiles } = require('../common/project-files');
 const { ROOT } = require('../common/root');
 const { run } = require('../common/run');
 const { muslNode } = require('../cross/musl');
 const { nodeProgram } = require('../downloads/node-versions');
+const { temporaryFolder } = require('../servers/child-registry');
 const { condaLinter } = require('../servers/conda-forge');
 const { timeoutOf } = require('./files');
 const { runFile } = require('./run-file');
@@ -23,9 +26,10 @@ const FAILURE_DETAILS = '✖ failing tests:';
 /**
  * @param {string} command
  * @param {string[]} args
+ * @param {string} [cwd]
  */
-async function check(command, args) {
-  const { code } = await run(command, args);
+async function check(command, args, cwd) {
+  const { code } = await run(command, args, { cwd });
   return oneCheck(code === 0);
 }
 
@@ -63,12 +67,18 @@ function rustLintSteps() {
   ];
 }
 
-/** @returns {string[]} the files of the repository that begin with the line `#!...sh` */
-function shellScripts() {
-  const pattern = '^#!.*[/ ](ba)?sh$';
-  const options = { cwd: ROOT, encoding: /** @type {const} */ ('utf8') };
-  const lines = execFileSync('git', ['grep', '--untracked', '-nIE', pattern], options);
-  return Array.from(lines.matchAll(/^([^:\n]+):1:/gm), ([, file]) => file);
+/** @param {string} name of a project file */
+const isShellScript = (name) => /^#!.*[/ ](?:ba)?sh\n/.test(fs.readFileSync(path.join(ROOT, name), 'utf8'));
+
+/**
+ * actionlint takes the nearest folder with `.git` for the project, and looks there for the workflows that others call.
+ * @returns {string} such a folder, with a copy of the workflows
+ */
+function workflowProject() {
+  const folder = temporaryFolder('workflows-');
+  copyProjectFiles(folder, /^\.github\//);
+  fs.mkdirSync(path.join(folder, '.git'));
+  return folder;
 }
 
 /**
@@ -92,13 +102,14 @@ function lintSteps() {
     { name: 'tsc', execute: () => node('typescript', 'tsc', '--noEmit', '-p', '.') },
     {
       name: 'shellcheck',
-      execute: () => withLinters(['shellcheck'], (program) => check(program, ['-x', ...shellScripts()]))
+      execute: () =>
+        withLinters(['shellcheck'], (program) => check(program, ['-x', ...projectFiles(isShellScript)]))
     },
     {
       name: 'actionlint',
       execute: () =>
         withLinters(['actionlint', 'shellcheck'], (program, shellcheck) =>
-          check(program, ['-shellcheck', shellcheck])
+          check(program, ['-shellcheck', shellcheck], workflowProject())
         )
     }
   ];
