@@ -55,14 +55,18 @@ async function cargoTest() {
 
 /** @returns {Step[]} */
 function rustLintSteps() {
-  const clippy = ['clippy', '--locked', '--all-targets'];
+  // With this profile, clippy reuses the macros, the build scripts and the C code of the addon's build.
+  const clippy = ['clippy', '--locked', '--release', '--all-targets'];
+  // The napi crates enable features of other dependencies, which would be compiled again without them.
+  // It is `cargo test` that checks that the core does not use these crates.
+  const core = ['--no-default-features', '--features', 'napi/napi8,napi-derive/default'];
   const deny = ['--', '-D', 'warnings'];
   return [
     { name: 'cargo fmt', execute: () => check('cargo', ['fmt', '--check']) },
     { name: 'cargo clippy', execute: () => check('cargo', [...clippy, ...deny]) },
     {
       name: 'cargo clippy, core without Node.js',
-      execute: () => check('cargo', [...clippy, '--no-default-features', ...deny])
+      execute: () => check('cargo', [...clippy, ...core, ...deny])
     }
   ];
 }
