@@ -78,7 +78,18 @@ const { itRuns, listed, markAsRun } = runList();
 
 /** Runs `npm run pack:vendor` with the existing addon, and returns what it prints. @param {string} folder */
 async function packInto(folder) {
-  const output = await run(ROOT, ['npm', 'run', '--silent', 'pack:vendor', '--', '--binaries', ROOT, folder]);
+  const addons = temporaryFolder('addons-');
+  fs.copyFileSync(path.join(ROOT, binaryName()), path.join(addons, binaryName()));
+  const output = await run(ROOT, [
+    'npm',
+    'run',
+    '--silent',
+    'pack:vendor',
+    '--',
+    '--binaries',
+    addons,
+    folder
+  ]);
   const [install, swap] = Array.from(output.matchAll(/^ {2}(.+)$/gm), ([, command]) => command);
   assert.ok(output.endsWith(`${swap}\n`), output);
   return { tarball: output.split('\n')[0], install, swap };

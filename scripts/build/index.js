@@ -15,8 +15,8 @@ const { ROOT } = require('../common/root');
 const { checkRequirements } = require('./requirements');
 
 const USAGE = `usage: npm run build [-- options]
-  --debug  build without optimization, in target/debug
-  --quick  build with little optimization, unless the addon is up to date
+  --debug  build with debug information and assertions, in target/debug
+  --quick  build without optimization, unless the addon is up to date
   --force  build even if the addon is up to date`;
 
 /** @typedef {'release' | 'debug' | 'quick'} Profile */
@@ -27,7 +27,7 @@ const FLAGS = {
   debug: [],
   quick: [
     ...['--profile', 'quick'],
-    ...['inherits="release"', 'opt-level=1', 'lto="off"', 'codegen-units=16'].flatMap((setting) => [
+    ...['inherits="release"', 'opt-level=0', 'lto="off"', 'codegen-units=16'].flatMap((setting) => [
       '--config',
       `profile.quick.${setting}`
     ])
@@ -101,9 +101,11 @@ async function build(profile) {
   checkRequirements();
   say(`building the native addon (${profile}); the first time takes a minute or more`);
   const start = performance.now();
-  // Removed first, so that a failed build does not leave a valid stamp for the old addon.
+  const library = await buildLibrary({ flags: [...FLAGS[profile], ...platformFlags()] });
+
+  // The stamp must never describe another addon than the installed one.
   fs.rmSync(STAMP, { force: true });
-  installBinary(await buildLibrary({ flags: [...FLAGS[profile], ...platformFlags()] }));
+  installBinary(library);
   fs.mkdirSync(path.dirname(STAMP), { recursive: true });
   fs.writeFileSync(STAMP, currentStamp(profile));
   say(`built in ${since(start)}`);
@@ -123,6 +125,16 @@ async function ensureBuilt({ debug = false, quick = false, force = false } = {})
   await build(profile);
 }
 
+/**
+ * Makes the release build if one of these addons is this folder's unoptimized one, which no tarball may get.
+ * @param {string[]} addons the files that are about to be packed
+ */
+async function ensureOptimized(addons) {
+  const own = path.join(ROOT, binaryName());
+  const isPacked = addons.some((file) => fs.realpathSync(file) === own);
+  if (isPacked && (builtProfile() ?? 'release') !== 'release') await build('release');
+}
+
 /** @param {string[]} args */
 function runAsProgram(args) {
   const { values } = readArguments(USAGE, {
@@ -134,4 +146,4 @@ function runAsProgram(args) {
 
 if (require.main === module) runAsProgram(process.argv.slice(2));
 
-module.exports = { builtProfile, ensureBuilt, runAsProgram };
+module.exports = { builtProfile, ensureBuilt, ensureOptimized, runAsProgram };

@@ -8,7 +8,7 @@ const path = require('node:path');
 const { PLATFORMS, platformNamed } = require('../../lib/connection/native/platforms');
 const { binaryName } = require('../../lib/connection/native/find-native');
 const { host } = require('../../lib/connection/native/host');
-const { builtProfile, ensureBuilt } = require('../build');
+const { ensureBuilt, ensureOptimized } = require('../build');
 const { carryOut } = require('./build-and-check');
 const { addonPath } = require('./compile');
 const { LINUX, describePlan, makePlan } = require('./plan');
@@ -29,7 +29,7 @@ const USAGE = `usage: npm run pack:vendor [-- options] [DESTINATION]
   --platform NAME    also build for this platform; may be repeated:
                      ${PLATFORMS.map(({ abi }) => abi).join(', ')}
   --linux            also build for all Linux platforms
-  --binaries FOLDER  build nothing, and pack the addons in FOLDER`;
+  --binaries FOLDER  pack the addons in FOLDER instead of building them`;
 
 /** @typedef {import('../../lib/connection/native/platforms').Platform} Platform */
 /** @typedef {Record<string, string>} Binaries files by platform */
@@ -58,31 +58,25 @@ function binariesIn(folder) {
   return Object.fromEntries(files.filter(([, file]) => fs.existsSync(file)));
 }
 
-/** @param {{quick?: boolean}} [how] @returns {Promise<Binaries>} */
-async function builtHere(how) {
-  await ensureBuilt(how);
+/** @returns {Promise<Binaries>} */
+async function builtHere() {
+  await ensureBuilt();
   return { [host().abi]: path.join(ROOT, binaryName()) };
 }
 
 /**
  * Builds the addons of these platforms, and adds this machine's own, so that the app also runs where it is developed.
- * The addon of the demo is sufficient for that; a release build of it would almost double the time.
  * @param {Platform[]} platforms
- * @returns {Promise<{binaries: Binaries, warning?: string}>}
+ * @returns {Promise<Binaries>}
  */
 async function builtFor(platforms) {
   const plan = await makePlan(platforms);
   const { abi } = host();
   const addsOwn = !platforms.some((platform) => platform.abi === abi);
-  const quick = addsOwn && builtProfile() === 'quick';
-  const warning = quick
-    ? `The addon for ${abi} is a quick build for development. To optimize it too, run npm run build first.`
-    : undefined;
   say(describePlan(plan, addsOwn ? [`${abi} for this machine, unless it is up to date`] : []));
-  if (warning) say(warning);
   await carryOut(plan);
   const others = Object.fromEntries(platforms.map((platform) => [platform.abi, addonPath(platform)]));
-  return { binaries: { ...others, ...(addsOwn && (await builtHere({ quick }))) }, warning };
+  return { ...others, ...(addsOwn && (await builtHere())) };
 }
 
 /** Quotes a word for a POSIX shell, if necessary. @param {string} word */
@@ -118,11 +112,11 @@ function readFlags() {
 
 /**
  * @param {ReturnType<typeof readFlags>} flags
- * @returns {Promise<{binaries: Binaries, warning?: string}>}
+ * @returns {Promise<Binaries>}
  */
 async function collect({ platforms, folder }) {
-  if (folder) return { binaries: binariesIn(folder) };
-  return platforms.length > 0 ? builtFor(platforms) : { binaries: await builtHere() };
+  if (folder) return binariesIn(folder);
+  return platforms.length > 0 ? builtFor(platforms) : builtHere();
 }
 
 async function main() {
@@ -130,13 +124,13 @@ async function main() {
   const { folder, destination } = flags;
   // Before the long build, so that a wrong destination fails at once.
   fs.mkdirSync(destination, { recursive: true });
-  const { binaries, warning } = await collect(flags);
+  const binaries = await collect(flags);
   const systems = Object.keys(binaries);
   if (systems.length === 0) return refuse(USAGE, `${folder} contains no redis-native.PLATFORM.node file.`);
+  await ensureOptimized(Object.values(binaries));
   await ensureDependencies(['esbuild']);
   const tarball = await packVendor(binaries, destination);
   say(`${tarball}\nIt runs on ${systems.join(', ')}.`);
-  if (warning) say(warning);
   if (!systems.includes(ALPINE))
     say("For jambonz's Alpine images (x64), run: npm run pack:vendor -- --alpine");
   const { install, swap } = installCommands(tarball);

@@ -7,7 +7,7 @@ const { promisify } = require('node:util');
 const { PLATFORMS, platformNamed } = require('../../lib/connection/native/platforms');
 const { host } = require('../../lib/connection/native/host');
 const { bundle } = require('./bundle');
-const { ensureBuilt } = require('../build');
+const { ensureBuilt, ensureOptimized } = require('../build');
 const { publishedManifest } = require('./manifest');
 const { readArguments } = require('../common/flags');
 const { ensureDependencies } = require('../common/npm-packages');
@@ -176,7 +176,8 @@ async function main() {
   const destination = path.resolve(positionals[0] ?? (inOne ? ROOT : path.join(ROOT, 'target', 'packages')));
   fs.mkdirSync(destination, { recursive: true });
   for (const abi of all ? PLATFORMS.map((platform) => platform.abi) : [host().abi]) {
-    const binary = binaries ? path.join(binaries, `redis-native.${abi}.node`) : undefined;
+    const binary = binaries ? path.join(binaries, `redis-native.${abi}.node`) : binaryFor(abi);
+    await ensureOptimized([binary]);
     say(await (inOne ? packWithBinary : packPlatform)(abi, destination, binary));
   }
   if (!inOne) say(await packRoot(destination));

@@ -22,7 +22,7 @@ const USAGE = `usage: npm test [-- [options] [test file or folder ...]]
   --also VERSION  repeat the named files, or those that depend on the runtime, on Node.js ${VERSIONS.map(majorOf).join(', ')}
   --musl          run the named files, or the part client, with Node.js and the release build for musl, as in Alpine
   --timeout N     stop a file if no test begins or ends for N seconds (default 120, or 600 for slow files)
-With a file, a folder, --quick or --name, only JavaScript tests run, and the addon is built with little optimization.
+With a file, a folder, --quick or --name, only JavaScript tests run, and the addon is built without optimization.
 With LONG_TESTS=1, the slow variants of tests run too.
 With LONG_TESTS=1 and REPETITIONS=1, some tests of setup are repeated on Redis 6.2 or with Docker Compose.
 With CI=true, a test fails if its prerequisite is missing. Otherwise it is skipped.`;
