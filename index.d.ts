@@ -9,14 +9,16 @@ import type { ConnectionOptions } from 'node:tls';
  * Creates a Redis client and the jambonz helper functions.
  *
  * @example
- * const { client, addKey, retrieveKey } = createHelpers({}, { error: console.error });
+ * const logger = { info: console.info, error: console.error };
+ * const { client, addKey, retrieveKey } = createHelpers({}, logger);
  * await addKey('greeting', 'hello', 60);
  * console.log(await retrieveKey('greeting')); // hello
  * await client.quit();
  *
  * @param opts The options of the client, or a URL. If this is `undefined`, `null` or `{}`, the options come
  *   from environment variables such as `JAMBONES_REDIS_HOST`. Otherwise those variables are ignored.
- * @param logger A pino logger, or an object with any of the methods `debug`, `info` and `error`.
+ * @param logger A pino logger, or an object with any of the methods `debug`, `info` and `error`. Without it,
+ *   nothing is logged. Hints, such as that a variable is misspelled, go to `info`.
  * @param tracer The helpers create no spans with it. An object with a method `startSpan` identifies jambonz's
  *   feature server, whose people on hold stay in their queue if Redis answers late (docs/helpers.md).
  * @throws ConfigurationError if a required setting is missing or a value is rejected.
@@ -328,8 +330,9 @@ declare namespace createHelpers {
      */
     commandDeadline?: number | undefined;
     /**
-     * How long a command waits in an outage, for a connection or for a reply. The table of settings
-     * (docs/production.md) says which deadline applies if you set several. Range: 1 to 2^31.
+     * How long a command waits in an outage, for a connection or for a reply. A value below 15 seconds counts
+     * as 15 seconds, so use `commandDeadline` to fail sooner. The table of settings (docs/production.md) says
+     * which deadline applies if you set several. Range: 1 to 2^31.
      */
     answerDeadline?: number | undefined;
     /**

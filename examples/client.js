@@ -8,6 +8,7 @@ const { Redis, ReplyError } = require('@jambonz/redis-native');
 const client = new Redis(process.env.REDIS_URL ?? 'redis://localhost:6379');
 // The client keeps trying to connect. Without a listener, the error is printed.
 client.on('error', ({ code, message }) => console.error(code, message));
+client.on('warning', ({ code, message }) => console.warn(code, message));
 
 async function main() {
   await client.set('text', 'value', 'EX', 60);

@@ -8,6 +8,7 @@ const { Redis } = require('@jambonz/redis-native');
 
 const client = new Redis(process.env.REDIS_URL ?? 'redis://localhost:6379');
 client.on('error', ({ code, message }) => console.error(code, message));
+client.on('warning', ({ code, message }) => console.warn(code, message));
 
 const server = http.createServer(async (_request, response) => {
   // Node.js does not await this listener, so an error that it does not catch would end the process.

@@ -9,6 +9,7 @@ const { contentType, measureLatency, metricsText } = require('@jambonz/redis-nat
 
 const client = new Redis(process.env.REDIS_URL ?? 'redis://localhost:6379', { connectionName: 'example' });
 client.on('error', ({ code, message }) => console.error(code, message));
+client.on('warning', ({ code, message }) => console.warn(code, message));
 // The latency histogram is disabled by default, because it adds overhead to every command.
 measureLatency(client);
 

@@ -46,7 +46,8 @@ describe('docs/api.md: the example of', { concurrency: 4 }, () => {
       const options = { cwd: ROOT, env, timeout: LIMIT_MS };
       const { stdout } = await promisify(execFile)(process.execPath, ['-e', script], options);
       const said = [...example.matchAll(/console\.log\(.*\/\/ (.*)$/gm)].map(([, line]) => line);
-      assert.deepEqual(stdout.split('\n').filter(Boolean), said);
+      const withoutLog = stdout.replace(/^redis connected to .*\n/, '');
+      assert.deepEqual(withoutLog.split('\n').filter(Boolean), said);
     });
   }
 

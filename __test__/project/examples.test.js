@@ -122,11 +122,11 @@ describe('the example', { concurrency: 4 }, () => {
     assert.deepEqual(lines.slice(-3), ['hello null', 'in-progress 200', 'alice']);
   });
 
-  const [helpers, standalone, variables] = readmeExamples;
-  const [, sentinelVariables, standaloneVariables] = variables.split(/^#.*\n/m);
+  const [sentinelVariables, helpers, standaloneVariables, standalone] = readmeExamples;
   const promised = /console\.log.+ \/\/ (.+\n)/.exec(helpers)[1];
+  const withoutLog = (output) => output.replace(/^redis connected to .*\n/, '');
 
-  const onOneRedis = [standalone, variables, helpers];
+  const onOneRedis = [standalone, standaloneVariables, helpers];
   itRuns('for one Redis in the README', onOneRedis, async (t) => {
     onOneRedis.forEach(markAsRun);
     const server = await startRedis();
@@ -135,18 +135,35 @@ describe('the example', { concurrency: 4 }, () => {
     assert.equal(await outputOfCode(local(standalone)), '1\n');
     const swapped = helpers.replace('@jambonz/redis-native', '@jambonz/realtimedb-helpers');
     for (const code of [helpers, swapped])
-      assert.equal(await outputOfCode(code, variablesIn(local(standaloneVariables))), promised);
+      assert.equal(withoutLog(await outputOfCode(code, variablesIn(local(standaloneVariables)))), promised);
   });
 
-  const onSentinels = [helpers, variables];
+  const onSentinels = [helpers, sentinelVariables];
   itRuns('for Sentinels in the README', onSentinels, async (t) => {
     onSentinels.forEach(markAsRun);
-    const options = { replicas: 0, sentinels: 1, quorum: 1, password: 'change-me' };
+    const options = { replicas: 0, sentinels: 1, quorum: 1, password: 'password-of-the-master' };
     const deployment = await startSentinelDeployment(options);
     t.after(() => deployment.stop());
     const { port } = deployment.sentinels[0];
     const local = sentinelVariables.replace(/10\.0\.0\.\d+/g, HOST).replaceAll('26379', port);
-    assert.equal(await outputOfCode(helpers, variablesIn(local)), promised);
+    assert.equal(withoutLog(await outputOfCode(helpers, variablesIn(local))), promised);
+  });
+
+  it('of the helpers in the README names a misspelled variable', async (t) => {
+    const { port } = await redisFor(t);
+    const misspelled = { ...env, JAMBONES_REDIS_PORT: String(port), JAMBONES_REDIS_SENTINEL: HOST };
+    assert.match(await outputOfCode(helpers, misspelled), /did you mean JAMBONES_REDIS_SENTINELS/);
+  });
+
+  it('of the client in the README says that its server is a replica', async (t) => {
+    const replica = await redisFor(t);
+    await replica.cli('REPLICAOF', redis.host, String(redis.port));
+    const child = spawn(process.execPath, ['-e', standalone.replace('6379', replica.port)], { cwd: project });
+    adopt(child);
+    t.after(() => child.kill());
+
+    const [line] = await once(createInterface(child.stderr), 'line');
+    assert.match(line, /is a replica/);
   });
 
   example('client.js', async () => {
