@@ -326,13 +326,14 @@ declare namespace createHelpers {
     /**
      * The time after which a command that has not finished fails. If you do not set this option, the time
      * depends on the fault (docs/production.md). Blocking commands and scans can take longer than the
-     * deadline, and so can any command if `answerDeadline` is higher. Range: 1 to 2^31.
+     * deadline, and so can any command if `answerDeadline` is higher. Range: 1 to 2^31. Default: depends on
+     * the fault.
      */
     commandDeadline?: number | undefined;
     /**
      * How long a command waits in an outage, for a connection or for a reply. A value below 15 seconds counts
      * as 15 seconds, so use `commandDeadline` to fail sooner. The table of settings (docs/production.md) says
-     * which deadline applies if you set several. Range: 1 to 2^31.
+     * which deadline applies if you set several. Range: 1 to 2^31. Default: depends on the fault.
      */
     answerDeadline?: number | undefined;
     /**
@@ -373,7 +374,8 @@ declare namespace createHelpers {
     /**
      * How long the client waits for a Sentinel to accept a connection or to reply. If you do not set this
      * option, the client continues without a Sentinel that has not replied after 400 ms plus four network
-     * round trips, and closes the connection to it after 10 seconds. Range: 10 to 60000.
+     * round trips, and closes the connection to it after 10 seconds. Range: 10 to 60000. Default: see the
+     * description.
      */
     sentinelTimeout?: number | undefined;
     /**
@@ -1303,7 +1305,7 @@ declare namespace createHelpers {
      * of that name that is not a Redis command, such as `length`, it keeps that member. The client loads the
      * script into the server when necessary. To give the method a type in TypeScript, add it to the interface
      * `RedisCommander<Context>` inside `declare module '@jambonz/redis-native'`, with a return type such as
-     * `Result<string, Context>`.
+     * `Result<string, Context>`. docs/guide.md has an example.
      * @throws ConfigurationError if `lua`, `numberOfKeys` or the name is invalid.
      */
     defineCommand(name: string, definition: ScriptDefinition): void;

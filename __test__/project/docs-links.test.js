@@ -44,6 +44,7 @@ function problem(file, link) {
   const found = target === '' ? file : path.resolve(path.dirname(file), decodeURIComponent(target));
   if (!fs.existsSync(found)) return `${link}: there is no such file`;
   if (anchor === undefined || !found.endsWith('.md')) return undefined;
+  if (fs.readFileSync(found, 'utf8').includes(`<a id="${anchor}">`)) return undefined;
   return anchorsOf(found).has(anchor) ? undefined : `${link}: there is no such heading`;
 }
 

@@ -24,12 +24,14 @@ const OWN = {
       'The address of the server as a URL, in the form `redis://[[user]:password@]host[:port][/db][?option=value]`. The scheme `rediss:` enables TLS. The schemes `valkey:` and `valkeys:` mean the same as `redis:` and `rediss:`. If you also set an option such as `password`, it overrides that part of the URL.'
   },
   commandDeadline: {
+    implicit: 'depends on the fault',
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_COMMAND_DEADLINE',
     description:
       'The time after which a command that has not finished fails. If you do not set this option, the time [depends on the fault](production.md#how-long-commands-wait). Blocking commands and scans can take longer than the deadline, and so can any command if `answerDeadline` is higher.'
   },
   answerDeadline: {
+    implicit: 'depends on the fault',
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_ANSWER_DEADLINE',
     description:
@@ -71,6 +73,7 @@ const OWN = {
       'If the client has waited this long for a reply and has received none, it checks whether the server is still alive. Waiting for a blocking command, such as `BLPOP`, does not start this check.'
   },
   sentinelTimeout: {
+    implicit: 'see the description',
     range: [10, 60_000],
     variable: 'JAMBONES_REDIS_SENTINEL_TIMEOUT',
     description:
