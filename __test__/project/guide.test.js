@@ -103,23 +103,37 @@ describe('the example', { concurrency: 4 }, () => {
     return { host, port, caFile: ca };
   });
 
-  const imports = exampleWith('import ');
-  itRuns('with import compiles as TypeScript, and runs as an ES module', [imports], async (t) => {
-    markAsRun(imports);
+  /** Compiles a TypeScript module in a new app, and returns the path of the result. */
+  async function compile(code) {
     const cwd = temporaryFolder('guide-');
     fs.mkdirSync(path.join(cwd, 'node_modules/@jambonz'), { recursive: true });
     fs.symlinkSync(ROOT, path.join(cwd, 'node_modules/@jambonz/redis-native'));
     fs.symlinkSync(path.join(ROOT, 'node_modules/@types'), path.join(cwd, 'node_modules/@types'));
-    fs.writeFileSync(path.join(cwd, 'app.mts'), imports);
+    fs.writeFileSync(path.join(cwd, 'app.mts'), code);
 
+    const flags = '--strict --module nodenext --types node app.mts'.split(' ');
+    await promisify(execFile)(process.execPath, [toolScript('typescript', 'tsc'), ...flags], { cwd });
+    return path.join(cwd, 'app.mjs');
+  }
+
+  const imports = exampleWith('import createHelpers');
+  itRuns('with import compiles as TypeScript, and runs as an ES module', [imports], async (t) => {
+    markAsRun(imports);
     const { host, port } = await redisFor(t);
     const env = { ...process.env, JAMBONES_REDIS_HOST: host, JAMBONES_REDIS_PORT: String(port) };
-    const node = (...args) => promisify(execFile)(process.execPath, args, { cwd, env });
-    await node(
-      toolScript('typescript', 'tsc'),
-      ...'--strict --module nodenext --types node app.mts'.split(' ')
-    );
-    assert.deepEqual((await node('app.mjs')).stdout.trim().split('\n'), promisedBy(imports));
+    const { stdout } = await promisify(execFile)(process.execPath, [await compile(imports)], { env });
+    assert.deepEqual(stdout.trim().split('\n'), promisedBy(imports));
+  });
+
+  const declaration = exampleWith('declare module');
+  itRuns('with declare module gives the script a type', [declaration], async () => {
+    markAsRun(declaration);
+    await compile(`${declaration}
+      declare const redis: import('@jambonz/redis-native').Redis;
+      ${exampleWith('defineCommand')}
+      await redis.pipeline().raiseTo('peak', 1).exec();
+      // @ts-expect-error the reply is a number
+      const text: string = await redis.raiseTo('peak', 1);`);
   });
 
   for (const part of [
@@ -129,7 +143,7 @@ describe('the example', { concurrency: 4 }, () => {
     'pipeline()',
     "hset('job",
     'watch(',
-    'raiseTo',
+    'defineCommand',
     'scanStream',
     'xread(',
     'getBuffer'
@@ -188,7 +202,7 @@ describe('after a lost reply', { concurrency: 4 }, () => {
 
   it('a script is retried only if it is declared as read-only', async (t) => {
     const { redis, loseNextReply } = await standalone(t);
-    await start(exampleWith('raiseTo'), { redis }).ended;
+    await start(exampleWith('defineCommand'), { redis }).ended;
     loseNextReply();
     await assert.rejects(redis.raiseTo('peak', 8), MAYBE_EXECUTED);
 
@@ -215,7 +229,7 @@ itRuns('the examples continue after a crash of the master', [EVENTS, SUBSCRIPTIO
   t.after(() => signals.emit('SIGTERM'));
 
   const events = start(EVENTS, { redis });
-  await start(exampleWith('raiseTo'), { redis }).ended;
+  await start(exampleWith('defineCommand'), { redis }).ended;
   const subscription = start(SUBSCRIPTION, { redis }, 'subscriber');
   const subscriber = (await subscription.ended).on('error', () => undefined);
   t.after(() => subscriber.disconnect());
