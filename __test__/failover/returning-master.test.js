@@ -72,6 +72,18 @@ describe('a master that returns while it may be replaced', { concurrency: true }
     assert.deepEqual([await next.cli('LLEN', 'list'), await next.cli('ZCARD', 'queue')], [1, 1]);
   });
 
+  it('gets no waiting write if the first attempt to reconnect is slow, and a failover follows', async (t) => {
+    const { deployment, helpers, returns } = await masterAway(t, { retryStrategy: () => 5_000 });
+    const written = helpers.client.withOptions({ deadline: 30_000 }).incr('calls');
+
+    await returns();
+    await deployment.failover();
+    assert.equal(await written, 1);
+
+    const next = await deployment.waitForMasterChange(deployment.master.port);
+    assert.equal(await next.cli('GET', 'calls'), '1');
+  });
+
   it('fails no write if it stops replying during the wait, and is then replaced', async (t) => {
     const { deployment, helpers, returns } = await masterAway(t);
     await returns();

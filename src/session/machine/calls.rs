@@ -35,6 +35,7 @@ impl Machine {
 
         self.cancel_liveness_check();
         if let Some(connection) = self.connection.take() {
+            self.retries.disconnected(now);
             let reason = "disconnect() was called";
             self.actions
                 .push(Action::Detach { generation: connection.generation, reason: reason.into() });

@@ -86,6 +86,7 @@ impl Machine {
         }
         self.note_lost(now, "connection");
         let Some(connection) = self.connection.take() else { return };
+        self.retries.disconnected(now);
 
         let delay = self.reconnect_delay(now.saturating_sub(connection.since));
         self.actions.push(Action::Detach { generation, reason: reason.to_owned() });

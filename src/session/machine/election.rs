@@ -4,7 +4,7 @@
 //! that long. That master would acknowledge all writes that have waited for it, and then lose them. No event warns of
 //! this in time, so the client asks the Sentinels, whose replies have [`Answer::may_replace`].
 //!
-//! Only a connection that follows a failed attempt waits. Otherwise one Sentinel that is cut off from a working master
+//! Only a connection that follows an outage waits. Otherwise one Sentinel that is cut off from a working master
 //! would delay every new client and every reconnection.
 //!
 //! [`Answer::may_replace`]: crate::sentinel::Answer::may_replace
@@ -36,7 +36,8 @@ impl Machine {
         now: Millis,
         node: &Address,
     ) -> Option<ElectionWait> {
-        if !(self.policy.follows_early && self.retries.is_outage() && self.view.may_replace(node)) {
+        let is_outage = self.retries.is_outage(now);
+        if !(self.policy.follows_early && is_outage && self.view.may_replace(node)) {
             return None;
         }
 

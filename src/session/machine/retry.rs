@@ -14,7 +14,11 @@ const SHORT_CONNECTION_MS: Millis = 1_000;
 /// After up to this many short connections, the client reconnects at once, because a failover may close several.
 const MAX_SHORT_CONNECTIONS: u64 = 3;
 
-/// Counts of consecutive failures.
+/// Being without a connection for this long is an outage, even if no attempt has failed. The first attempt may have
+/// waited for `retryStrategy`, a proxy or dropped packets.
+const OUTAGE_MS: Millis = 1_000;
+
+/// The record of consecutive failures.
 #[derive(Debug, Default)]
 pub(super) struct Retries {
     /// The number of failed attempts.
@@ -23,16 +27,24 @@ pub(super) struct Retries {
     failures: u64,
     /// The number of connections that ended quickly without replying to a command.
     short_connections: u64,
+    /// When the last connection ended, if there has been none since.
+    disconnected_at: Option<Millis>,
 }
 
 impl Retries {
     pub(super) fn connected(&mut self) {
         (self.attempts, self.failures) = (0, 0);
+        self.disconnected_at = None;
     }
 
-    /// True if an attempt has failed after the loss of a connection. At the start, two attempts must have failed.
-    pub(super) fn is_outage(&self) -> bool {
-        self.failures > 1
+    pub(super) fn disconnected(&mut self, now: Millis) {
+        self.disconnected_at = Some(now);
+    }
+
+    /// True if an attempt has failed, or [`OUTAGE_MS`] have passed, since the loss of a connection. At the start, two
+    /// attempts must have failed.
+    pub(super) fn is_outage(&self, now: Millis) -> bool {
+        self.failures > 1 || self.disconnected_at.is_some_and(|at| now >= at + OUTAGE_MS)
     }
 }
 

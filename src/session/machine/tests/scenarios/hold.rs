@@ -9,6 +9,7 @@ use crate::outbox::Step;
 use crate::sentinel::{Answer, Leading, PeerReport, SentinelEvent};
 use crate::session::actions::Action;
 use crate::tests::support::reports;
+use crate::time::Millis;
 
 #[test]
 fn an_announcement_holds_writes_until_the_new_master_is_in_use() {
@@ -146,6 +147,50 @@ fn a_master_that_returns_late_gets_writes_once_it_is_sure_to_stay() {
     harness.answer(2, reporting(1, 5));
     harness.run_for(10);
     assert!(!harness.holds());
+}
+
+/// Completes the first attempt to reconnect to node 1 after `ms`, when Sentinel 2 may replace that.
+fn reconnect_after(harness: &mut Harness, ms: Millis) {
+    harness.answer(0, reporting(1, 5));
+    harness.run_for(ms);
+    harness.answer(2, Answer { may_replace: true, ..reporting(1, 5) });
+    harness.finds(1, Role::Master);
+    assert!(harness.uses(1));
+}
+
+#[test]
+fn a_slow_first_attempt_waits_for_an_election() {
+    for (ms, holds) in [(900, false), (1_000, true)] {
+        for end in [Input::ConnectionClosed(1, "reset".into()), Input::Reconnect] {
+            let mut harness = Harness::serving();
+            harness.input(end);
+            reconnect_after(&mut harness, ms);
+            assert_eq!(harness.holds(), holds, "after {ms} ms");
+        }
+    }
+}
+
+#[test]
+fn a_first_attempt_that_the_application_delays_waits_for_an_election() {
+    let mut harness = Harness::serving();
+    harness.machine.policy.retry.is_custom = true;
+    harness.input(Input::ConnectionClosed(1, "reset".into()));
+    harness.input(Input::RetryIn(2_800));
+    harness.run_for(2_810);
+    reconnect_after(&mut harness, 0);
+    assert!(harness.holds());
+}
+
+#[test]
+fn a_quick_reconnection_after_a_slow_one_waits_for_no_election() {
+    let mut harness = Harness::serving();
+    for (ms, holds) in [(2_000, true), (0, false)] {
+        harness.input(Input::ConnectionClosed(harness.machine.generation, "reset".into()));
+        reconnect_after(&mut harness, ms);
+        assert_eq!(harness.holds(), holds, "after {ms} ms");
+        harness.answer(2, reporting(1, 5));
+        harness.run_for(10);
+    }
 }
 
 #[test]
