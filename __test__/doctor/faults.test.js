@@ -124,7 +124,12 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
   it('the host is a replica', async (t) => {
     const master = await one(t);
     const { env } = await one(t, { replicaOf: master });
-    await assertBothReport(t, env, /REDIS_NODE_IS_REPLICA/, `is a replica of ${at(master)}`);
+    await assertBothReport(
+      t,
+      env,
+      /^(?=.*REDIS_NODE_IS_REPLICA).*option host.*option sentinels/,
+      `is a replica of ${at(master)}`
+    );
   });
 
   it('a Sentinel of an old deployment is in the list', async (t) => {
@@ -170,6 +175,7 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
           JAMBONES_REDIS_HOST: at(sentinels[0]),
           JAMBONES_REDIS_PASSWORD: 'secret'
         },
+        /is a Sentinel.*JAMBONES_REDIS_SENTINELS \(or the option sentinels\)/,
         /is a Sentinel.*JAMBONES_REDIS_SENTINELS/
       ],
       "the Sentinels' password in the variable of the nodes": [

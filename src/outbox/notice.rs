@@ -76,7 +76,7 @@ impl Notice {
         Self::Warning(
             "REDIS_NODE_IS_REPLICA",
             format!(
-                "{server} is a replica of {master} and accepts no writes: set the master in JAMBONES_REDIS_HOST, or its Sentinels in JAMBONES_REDIS_SENTINELS"
+                "{server} is a replica of {master} and accepts no writes: set the master in JAMBONES_REDIS_HOST (or the option host), or its Sentinels in JAMBONES_REDIS_SENTINELS (or the option sentinels)"
             ),
         )
     }
@@ -94,7 +94,7 @@ impl Notice {
         Self::Warning(
             "REDIS_IS_SENTINEL",
             format!(
-                "{server} is a Sentinel and stores no data: list it in JAMBONES_REDIS_SENTINELS"
+                "{server} is a Sentinel and stores no data: list it in JAMBONES_REDIS_SENTINELS (or the option sentinels)"
             ),
         )
     }
