@@ -94,6 +94,18 @@ describe('unsupported and unknown options', () => {
     assert.match(second.message, /retryStategy is not a Redis client option .* did you mean retryStrategy\?/);
   });
 
+  it('cause one warning each if withOptions() does not have them', async () => {
+    const client = new Redis({ lazyConnect: true });
+    const [first, second] = await warningsOf(() => {
+      client.withOptions({ deadline: 200, retry: 'never' });
+      client.withOptions({ commandDeadline: 200 });
+      client.withOptions({ commandDeadline: 300, commandTimeout: 300 });
+    });
+    assert.equal(first.code, 'REDIS_UNKNOWN_OPTION');
+    assert.match(first.message, /ignores commandDeadline; its options are deadline and retry/);
+    assert.match(second.message, /ignores commandTimeout/);
+  });
+
   it('cause a warning if they are unknown inside files', async () => {
     const tls = { files: { crt: 'client.pem' } };
     const sentinelTLS = { files: 'ca.pem' };

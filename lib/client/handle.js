@@ -2,6 +2,7 @@
 
 const { EventEmitter } = require('node:events');
 const { DELAYED, HELPER, OPTIONAL, USER_TIMEOUT } = require('../commands/delivery');
+const { warnOnce } = require('../options/lenient-option');
 
 /** These methods of an EventEmitter change its listeners. */
 const LISTENER_METHODS = /** @type {const} */ ([
@@ -41,6 +42,14 @@ const coreOf = (handle) => handle[STATE].core;
 /** @type {<T>(handle: T, state: HandleState) => T} */
 const setState = (handle, state) => Object.defineProperty(handle, STATE, { value: state });
 
+/** @param {object} options the argument of `withOptions()` */
+function warnAboutUnknown(options) {
+  for (const name of Object.keys(options)) {
+    if (name === 'deadline' || name === 'retry') continue;
+    warnOnce(`withOptions() ignores ${name}; its options are deadline and retry`, 'REDIS_UNKNOWN_OPTION');
+  }
+}
+
 /**
  * The object that an application holds. `withOptions()` derives another handle for the same core. A derived
  * handle inherits from the client, so it also has methods that are added later.
@@ -51,7 +60,10 @@ class ClientHandle extends EventEmitter {
    * @param {{retry?: import('../..').Retry, deadline?: number}} options `deadline` is in milliseconds
    * @returns {this}
    */
-  withOptions({ retry = stateOf(this).retry, deadline }) {
+  withOptions(options) {
+    const { retry = stateOf(this).retry, deadline } = options;
+    warnAboutUnknown(options);
+
     if (!['idempotent', 'always', 'never'].includes(retry)) {
       throw new RangeError(`retry is ${String(retry)}, but idempotent, always or never is expected`);
     }
