@@ -47,6 +47,19 @@ describe('a client connects and authenticates', () => {
     it(`by ${title}`, async () => assert.equal(await create(...args()).ping(), 'PONG'));
   }
 
+  for (const prefix of ['unix:', 'socket:', 'socket://', 'redis+unix://', 'redis+socket://']) {
+    it(`by a socket path after ${prefix}`, async () => {
+      const client = create(`${prefix}${unixSocket}?db=2`, { password: PASSWORD, lazyConnect: true });
+      assert.equal(client.options.path, unixSocket);
+      assert.match(await client.client('INFO'), / db=2 /);
+    });
+  }
+
+  it('by a host that is named like the scheme of a socket', () => {
+    const { options } = create('socket:6380/2', { lazyConnect: true });
+    assert.deepEqual([options.host, options.port, options.db], ['socket', 6380, 2]);
+  });
+
   const REFUSED = {
     'a wrong password': { password: 'CANARY' },
     'a wrong password of a user': { username: 'app', password: 'CANARY' },

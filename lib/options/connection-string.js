@@ -7,6 +7,8 @@ const { CLIENT } = require('./table');
 
 const PLAIN_SCHEMES = ['redis:', 'valkey:'];
 const TLS_SCHEMES = ['rediss:', 'valkeys:'];
+/** Matches the scheme before the path of a socket. Only `unix://` may be followed by a relative path. */
+const SOCKET_SCHEME = /^unix:\/\/|^(?:redis\+)?(?:unix|socket):(?:\/\/)?(?=\/[^/])/;
 
 /**
  * As a URL, `host:6380,password=a@b` would have the end of its password as the host.
@@ -71,7 +73,7 @@ function fromString(given) {
     );
   }
   if (text.startsWith('//')) return fromUrl(`redis:${text}`);
-  if (text.startsWith('unix://')) return fromSocketPath(text.slice('unix://'.length));
+  if (SOCKET_SCHEME.test(text)) return fromSocketPath(text.replace(SOCKET_SCHEME, ''));
   if (text.includes('://')) return fromUrl(text);
   if (/^\d+$/.test(text)) return { port: Number(text) };
   if (text.startsWith('/')) return fromSocketPath(text);
