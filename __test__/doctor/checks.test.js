@@ -67,12 +67,12 @@ it("advice about Redis' defaults is printed last, and does not affect the exit c
   }
 });
 
-it("advises an upgrade of Sentinels that start no failover once the master's name is gone", () => {
+it("advises an upgrade of Sentinels whose failover can fail once the master's name is gone", () => {
   const isAdvised = (version, master = 'redis-0.test:6379') => {
     const facts = JSON.parse(JSON.stringify(healthyFacts()).replaceAll('10.0.0.1:6379', master));
     for (const sentinel of facts.sentinels) Object.assign(sentinel, { version, resolvesNames: true });
     const { text } = runChecks(facts).find(({ id }) => id === 'failover-host-names');
-    return text.includes(`With version ${version}, there is no failover`);
+    return text.includes(`With version ${version}, a failover can fail`);
   };
 
   for (const version of ['6.2.0', '6.2.7', '7.0.5']) assert.ok(isAdvised(version), version);

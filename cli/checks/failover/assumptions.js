@@ -34,7 +34,7 @@ function hostNamesText(sentinels) {
   if (!old) return text;
 
   return (
-    `${text} With version ${old.version}, there is no failover if the master's name vanishes with it, as in Docker ` +
+    `${text} With version ${old.version}, a failover can fail if the master's name vanishes with it, as in Docker ` +
     'and Kubernetes. Upgrade such Sentinels to Redis 6.2.8, 7.0.6 or newer, or let them announce IP addresses.'
   );
 }
