@@ -11,6 +11,7 @@ const { nameArgument } = require('../commands');
 const { resetAdvice } = require('../connection-errors');
 const { isSentinel, majorityOf, majorityText } = require('../majority');
 const { PERMISSIONS, deniedTo, rulesFor } = require('./denials');
+const { LOCKED_OUT_ADVICE, isLockedOut } = require('./locked-out');
 
 /** @typedef {import('../types').Finding} Finding */
 /** @typedef {import('../../facts/types').SentinelFacts} SentinelFacts */
@@ -111,14 +112,17 @@ const deniedVotes = ({ monitoring }, isFatal) =>
  * @param {SentinelFacts} sentinel
  * @param {string | undefined} reason
  * @param {boolean} isFatal
+ * @param {Scene} scene
  */
-const cannotLead = ({ address }, reason, isFatal) =>
+const cannotLead = (sentinel, reason, isFatal, scene) =>
   about(
-    address,
+    sentinel.address,
     (isFatal ? failoverFailure : warning)(
       'quorum-check',
-      `${address} could not lead a failover: ${reason}`,
-      'The Sentinels cannot reach each other: check their ports, credentials and TLS.'
+      `${sentinel.address} could not lead a failover: ${reason}`,
+      isLockedOut(sentinel, scene)
+        ? LOCKED_OUT_ADVICE
+        : 'The Sentinels cannot reach each other: check their ports, credentials and TLS.'
     )
   );
 
@@ -153,7 +157,9 @@ function explainDefeat(ballots, scene) {
 
   if (quorum > all) {
     const text = `${countText(sentinels)}: the quorum is larger than the number of Sentinels`;
-    return [failoverFailure('quorum-too-large', text, lowerQuorum(majority, scene))];
+    const mayBeMore = scene.monitoring.every((sentinel) => isLockedOut(sentinel, scene));
+    const advice = mayBeMore ? LOCKED_OUT_ADVICE : lowerQuorum(majority, scene);
+    return [failoverFailure('quorum-too-large', text, advice)];
   }
   if (reachable < needed) {
     const failure = failoverFailure('no-majority', countText(sentinels), restore);
@@ -175,7 +181,7 @@ function explainDefeat(ballots, scene) {
   if (denials.length > 0) return denials;
   return ballots
     .filter((ballot) => !wins(ballot))
-    .map((ballot) => cannotLead(ballot.sentinel, shortfallText(ballot), true));
+    .map((ballot) => cannotLead(ballot.sentinel, shortfallText(ballot), true, scene));
 }
 
 /**
@@ -229,7 +235,7 @@ function describeVictory(scene) {
     findings.push(warning('quorum-too-large', text, lowerQuorum(majority, scene)));
   }
   const cutOff = scene.monitoring.filter(({ quorumCheck }) => quorumCheck?.ok === false);
-  return [...findings, ...cutOff.map((one) => cannotLead(one, one.quorumCheck?.message, false))];
+  return [...findings, ...cutOff.map((one) => cannotLead(one, one.quorumCheck?.message, false, scene))];
 }
 
 /**

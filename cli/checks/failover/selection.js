@@ -8,6 +8,7 @@ const { counted } = require('../../terminal/text');
 const { exclusionOf, isCandidate, isHung, isLost } = require('../../facts/server-state');
 const { resetAdvice } = require('../connection-errors');
 const { DEMOTION_ADVICE } = require('../failover-outlook');
+const { LOCKED_OUT_ADVICE, isLockedOut } = require('./locked-out');
 const { failsWithMaster, isForeign, isUnfit } = require('./topology');
 
 /** @typedef {import('../types').Finding} Finding */
@@ -191,9 +192,10 @@ function viewOf(leader, scene) {
  * @param {Scene} scene
  * @returns {Finding}
  */
-function noCandidate({ leader, obstacles }, isGeneral, { facts: { unannounced = [] }, isPlanned }) {
+function noCandidate({ leader, obstacles }, isGeneral, scene) {
+  const { unannounced = [] } = scene.facts;
   if (
-    !isPlanned &&
+    !scene.isPlanned &&
     unannouncedAt(leader) > unannounced.filter(({ priority }) => priority !== undefined).length
   ) {
     return advisory(
@@ -206,6 +208,12 @@ function noCandidate({ leader, obstacles }, isGeneral, { facts: { unannounced = 
   if (obstacles.length > 0 && obstacles.every(({ isLoading }) => isLoading)) {
     const text = 'no replica can be promoted until one has loaded its data';
     return consequenceIf(true, failoverFailure('no-candidate', text, remediesText(obstacles)));
+  }
+
+  const hasReplicas = Boolean(scene.masterNode?.followers?.length);
+  if (isGeneral && obstacles.length === 0 && hasReplicas && isLockedOut(leader, scene)) {
+    const text = 'no replica can be promoted: the Sentinels know none';
+    return failoverFailure('no-candidate', text, LOCKED_OUT_ADVICE);
   }
 
   const condition = isGeneral ? '' : `if Sentinel ${leader.address} leads the failover, `;
