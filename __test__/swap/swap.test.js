@@ -288,6 +288,20 @@ describe('redis-native swap', () => {
     assert.match(stdout, /Nothing is installed yet\. Run: npm install/);
   });
 
+  it('names --vendor if it gets a tarball instead of a folder', async () => {
+    const cwd = temporaryFolder('tarball-');
+    fs.writeFileSync(path.join(cwd, 'client.tgz'), '');
+    for (const args of [['client.tgz'], ['missing.tar.gz'], ['.', 'client.tgz']]) {
+      const { code, stderr } = await runCommand(['swap', ...args], { cwd });
+      assert.equal(code, 2);
+      assert.ok(inOneLine(stderr).includes(`use --vendor ${args.at(-1)}`), stderr);
+    }
+
+    fs.mkdirSync(path.join(cwd, 'folder.tgz'));
+    const { stderr } = await runCommand(['swap', 'folder.tgz'], { cwd });
+    assert.match(inOneLine(stderr), /package\.json cannot be read/);
+  });
+
   it('rejects unknown options and commands, and prints the usage', async () => {
     const flag = await runCommand(['swap', '--force']);
     assert.equal(flag.code, 2);

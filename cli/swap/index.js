@@ -1,6 +1,7 @@
 'use strict';
 
 const { isUtf8 } = require('node:buffer');
+const fs = require('node:fs');
 const path = require('node:path');
 const { DOCS } = require('../shared/docs');
 const { CommandLineError } = require('../terminal/command-line-error');
@@ -150,6 +151,10 @@ function printEffects(dir, systems) {
   sayAsIs(tracers.code.map((line) => `  ${line}`));
 }
 
+/** @param {string} word of the command line */
+const isTarball = (word) =>
+  /\.(?:tgz|tar\.gz)$/.test(word) && !fs.statSync(word, { throwIfNoEntry: false })?.isDirectory();
+
 /**
  * @param {{yes?: boolean, 'dry-run'?: boolean, undo?: boolean, spec?: string, vendor?: string}} values
  * @param {string[]} positionals
@@ -157,9 +162,15 @@ function printEffects(dir, systems) {
  */
 async function run(values, positionals) {
   // A pattern such as *.tgz may also match an older tarball, which the shell passes as another argument.
-  const more = positionals.filter((word) => word.endsWith('.tgz'));
-  if (values.vendor && more.length > 0)
-    throw new CommandLineError(`--vendor takes one tarball, but got ${[values.vendor, ...more].join(', ')}.`);
+  const tarballs = positionals.filter(isTarball);
+  if (values.vendor && tarballs.length > 0)
+    throw new CommandLineError(
+      `--vendor takes one tarball, but got ${[values.vendor, ...tarballs].join(', ')}.`
+    );
+  if (tarballs.length > 0)
+    throw new CommandLineError(
+      `swap takes the app's folder. To install a tarball, use --vendor ${tarballs[0]}`
+    );
   if (positionals.length > 1) throw new CommandLineError('swap takes at most one folder', USAGE);
   if (values.vendor !== undefined && (values.undo || values.spec !== undefined))
     throw new CommandLineError('--vendor cannot be combined with --undo or --spec', USAGE);
