@@ -1,12 +1,15 @@
 'use strict';
 
 const assert = require('node:assert/strict');
+const { spawnSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { DOCTOR_AS_OPERATOR } = require('../../cli/checks/commands');
 const { FINDINGS } = require('../../cli/checks/finding-table');
 const { healthyFacts } = require('../support/doctor-facts');
+const { sentinelsFor } = require('../support/fixtures');
+const { BIN, inOneLine, runCommand } = require('../support/run-command');
 const { documentedReport, reportOn, stopServer } = require('./reports');
 
 const ROOT = path.join(__dirname, '../..');
@@ -17,6 +20,38 @@ const read = (/** @type {string[]} */ ...parts) => fs.readFileSync(path.join(ROO
  * @param {RegExp} pattern with a group
  */
 const all = (text, pattern) => [...new Set([...text.matchAll(pattern)].map(([, id]) => id))].sort();
+
+/** Matches a command that sets variables for doctor, with its continuation lines. */
+const COMMAND_WITH_ADDRESS = /^ *(JAMBONES_\w+=(?:.*\\\n)*.*redis-native doctor)$/gm;
+
+describe('the commands that give doctor an address', () => {
+  it('work as the page and the help show them', async (t) => {
+    const { master, sentinels } = await sentinelsFor(t, { sentinels: 1, replicas: 1 });
+    const { stdout: help } = await runCommand(['doctor', '--help']);
+    const commands = all(read('docs', 'doctor.md'), COMMAND_WITH_ADDRESS);
+    assert.equal(commands.length, 2);
+    assert.deepEqual(all(help, COMMAND_WITH_ADDRESS).map(inOneLine), commands.map(inOneLine));
+
+    for (const command of commands) {
+      const script = command
+        .replace(/(?<=_HOST=)\S+/, `${master.host}:${master.port}`)
+        .replace(/(?<=_SENTINELS=)\S+/, `${sentinels[0].host}:${sentinels[0].port}`)
+        .replace('redis-native', '"$@"');
+      const options = { env: { PATH: process.env.PATH }, encoding: 'utf8' };
+      const { stdout } = spawnSync('sh', ['-c', script, 'sh', process.execPath, BIN], options);
+      assert.match(stdout, /^jambonz works/);
+    }
+  });
+
+  it('follow the refusal of an address on the command line, which repeats no password', async () => {
+    for (const args of [['--host', '127.0.0.1'], ['redis://:hunter2@127.0.0.1']]) {
+      const { code, stderr } = await runCommand(['doctor', ...args]);
+      assert.equal(code, 2);
+      assert.equal(all(stderr, COMMAND_WITH_ADDRESS).length, 2);
+      assert.doesNotMatch(stderr, /hunter2/);
+    }
+  });
+});
 
 describe('docs/doctor.md', () => {
   const sources = [

@@ -23,6 +23,14 @@ same variables as the apps (JAMBONES_REDIS_*, ENABLE_JAMBONES_REDIS_TLS), so run
 it in an app's environment or use --pid. It writes and deletes a few test keys
 (jambonz:doctor:*).
 
+To give it the address of a single Redis, or of Sentinels, set the variables:
+
+  JAMBONES_REDIS_HOST=10.0.0.1:6379 redis-native doctor
+  JAMBONES_REDIS_SENTINELS=10.0.0.1,10.0.0.2,10.0.0.3 \\
+    JAMBONES_REDIS_SENTINEL_MASTER_NAME=mymaster redis-native doctor
+
+Options:
+
   --pid N      use the settings of the running app with process id N, or of
                the app that process N has started (npm start, pm2-runtime)
   --verbose    also list the variables and the checks that passed
@@ -79,7 +87,13 @@ function show({ facts, findings, verdict: answers, exitCode: code }, { json, ver
  */
 async function run(flags, positionals) {
   const { pid, watch, failover, json } = flags;
-  if (positionals.length > 0) throw new CommandLineError(`unexpected argument: ${positionals[0]}`, USAGE);
+  if (positionals.length > 0) {
+    // The argument is not repeated, because it may be a URL with a password.
+    throw new CommandLineError(
+      'unexpected argument: doctor takes only options, and the address from variables',
+      USAGE
+    );
+  }
   if (watch && (failover || json)) {
     throw new CommandLineError('--watch cannot be combined with --failover or --json');
   }
