@@ -293,6 +293,26 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
     await works(app, OURS);
   });
 
+  it('replace ioredis with the tarball, also in a dependency', async () => {
+    const [, lines] = /^```json\n(.+?)^```/ms.exec(textOf('docs/compatibility.md'));
+    const manifest = JSON.parse(`{${lines.replace(/jambonz-\S+\.tgz/, path.basename(tarball))}}`);
+    const library = createProject(undefined, {
+      name: 'queue',
+      version: '1.0.0',
+      dependencies: { ioredis: '^5' }
+    });
+    await run(library, ['npm', 'pack']);
+    manifest.dependencies.queue = `file:${path.join(library, 'queue-1.0.0.tgz')}`;
+
+    const app = makeApp('ioredis', empty);
+    write(app, 'package.json', JSON.stringify(manifest));
+    fs.cpSync(tarball, path.join(app, 'vendor', path.basename(tarball)));
+    const { code, text } = await type(app, 'npm install');
+    assert.equal(code, 0, text);
+    assert.ok(!fs.existsSync(path.join(app, 'node_modules/queue/node_modules')));
+    await works(app, 'ioredis');
+  });
+
   for (const commands of WITH_TARBALL) {
     const isSwap = commands.includes(' swap ');
     const name = isSwap ? HELPERS : OURS;

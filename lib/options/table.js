@@ -35,7 +35,7 @@ const OWN = {
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_ANSWER_DEADLINE',
     description:
-      'How long a command waits in an outage, for a connection or for a reply. A value below 15 seconds counts as 15 seconds, so use `commandDeadline` to fail sooner. [The table of settings](production.md#an-outage-of-more-than-60-seconds) says which deadline applies if you set several.'
+      'How long a command waits in an outage, for a connection or for a reply. A value below 15 seconds counts as 15 seconds, so use `commandDeadline` to fail sooner. [The table of settings](production.md#set-your-own-limit) says which deadline applies if you set several.'
   },
   retry: {
     type: 'Retry',
@@ -259,7 +259,7 @@ const SUPPORTED = {
     type: 'number | null',
     implicit: 'no limit (20 in ioredis)',
     description:
-      'If this is a number N, the waiting commands fail with `MaxRetriesPerRequestError` each time that the connection has failed N + 1 times in a row. Losing an established connection counts as one failure. If this is `null` or `false`, commands [wait for days](production.md#an-outage-of-more-than-60-seconds). A second connection, which the client opens [beside a blocking command](compatibility.md#blocking-commands), reconnects with the default delays, whatever `retryStrategy` returns. So if your delays are longer, its commands reach this limit sooner.'
+      'If this is a number N, the waiting commands fail with `MaxRetriesPerRequestError` each time that the connection has failed N + 1 times in a row. Losing an established connection counts as one failure. If this is `null` or `false`, commands [wait for days](production.md#set-your-own-limit). A second connection, which the client opens [beside a blocking command](compatibility.md#blocking-commands), reconnects with the default delays, whatever `retryStrategy` returns. So if your delays are longer, its commands reach this limit sooner.'
   },
   reconnectOnError: {
     type: '((error: ReplyError) => boolean | 0 | 1 | 2) | null',
