@@ -240,6 +240,18 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
     }
   );
 
+  it('swap an app without installing its development packages', async () => {
+    const [, flag] = /add `(\S+)` to every `npm install`/.exec(textOf('MIGRATION.md'));
+    const app = makeApp('production', empty);
+    write(app, 'linter/package.json', JSON.stringify({ name: 'linter', version: '1.0.0' }));
+    await run(app, ['npm', 'pkg', 'set', 'devDependencies.linter=file:linter']);
+
+    const { code, text } = await type(app, `${printed.swap} ${flag}\n${BLOCKS.swap}`);
+    assert.equal(code, 0, text);
+    assert.ok(!fs.existsSync(path.join(app, 'node_modules/linter')));
+    await works(app, HELPERS);
+  });
+
   it('build an image that runs on a read-only file system', LONG, async () => {
     const app = makeApp('image', empty);
     assert.equal((await type(app, printed.swap)).code, 0);
