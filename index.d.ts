@@ -1192,7 +1192,8 @@ declare namespace createHelpers {
     /** Creates a client, which connects immediately unless `lazyConnect` is set. */
     constructor(port: number | string, host: string, options?: ClientOptions);
     constructor(port: number, options?: ClientOptions);
-    /** @param address This is a URL, a host, a port, or the absolute path of a Unix domain socket. */
+    /** @param address This is a URL, a host, a port, or the absolute path of a Unix domain socket. The path
+     *   can follow `unix:`, `socket:`, `redis+unix:` or `redis+socket:`, with or without `//`. */
     constructor(address: string, options?: ClientOptions);
     constructor(options?: ClientOptions);
 
@@ -1283,7 +1284,8 @@ declare namespace createHelpers {
     replica(overrides?: ClientOptions): Redis;
     /**
      * Returns an object with the same methods and the same connection as this client. The commands that you
-     * call on that object use the given retry policy or deadline.
+     * call on that object use the given retry policy or deadline. Any other property, such as `commandDeadline`,
+     * is ignored with a warning.
      */
     withOptions(contract: { retry?: Retry; deadline?: number }): this;
     /**
