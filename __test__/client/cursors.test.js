@@ -129,6 +129,19 @@ describe('a scan', () => {
     assert.equal(keyCount(await pagesFrom(cursor, () => client)), KEYS);
   });
 
+  it('restarts if its last page is read again, although a scan of another key has finished since', async () => {
+    await fill('SADD', 'first');
+    await fill('SADD', 'second');
+    const client = place.viaProxy();
+    const [cursor] = await client.sscan('first', '0', 'COUNT', 2000);
+    assert.equal((await client.sscan('first', cursor, 'COUNT', 2000))[0], '0');
+    await client.sscanStream('second', { count: 1600 }).toArray();
+
+    await restartFor(client);
+    const [, members] = await client.sscan('first', cursor, 'COUNT', 2 * KEYS);
+    assert.equal(new Set(members).size, KEYS);
+  });
+
   it('restarts if an earlier page is read again after its end', async () => {
     await fill('MSET');
     const client = place.viaProxy();

@@ -189,6 +189,13 @@ describe('people on hold', { concurrency: true }, () => {
       assert.deepEqual([await askFor('c'), await pop(), await askFor('c')], [[], urlOf('a'), [urlOf('c')]]);
     });
 
+    it('by a server that stays slow for more than ten seconds', async (t) => {
+      const { inHang, pop } = await setUp(t);
+      assert.equal(await inHang(pop), undefined);
+      assert.equal(await inHang(pop, () => sleep(10_100)), urlOf('a'));
+      assert.equal(await inHang(pop), urlOf('b'));
+    });
+
     it('if they have only waited for the replicas', async (t) => {
       const { server, queue } = await setUp(t);
       const options = { host: server.host, port: server.port, waitReplicas: 1, waitTimeout: LATE_MS };
