@@ -4,10 +4,10 @@
 // Deadlines and health checks must survive a paused process and changes of the system clock.
 
 const assert = require('node:assert/strict');
-const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
+const { projectFiles } = require('../../scripts/common/project-files');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { runChild } = require('../support/child');
 
@@ -114,15 +114,11 @@ describe('the system clock', () => {
   });
 
   it('is only read for stored values, absolute times in commands, certificate expiry and reports', () => {
-    const sources = execFileSync('git', ['ls-files', 'lib', 'src'], { cwd: ROOT, encoding: 'utf8' });
-    const readers = sources
-      .split('\n')
-      .filter((file) => /\.(?:js|rs)$/.test(file))
-      .filter((file) =>
-        /Date\.now|new Date\(|SystemTime::now|UNIX_EPOCH\.elapsed/.test(
-          fs.readFileSync(path.join(ROOT, file), 'utf8')
-        )
-      );
+    const readers = projectFiles(/^(?:lib|src)\/.*\.(?:js|rs)$/).filter((file) =>
+      /Date\.now|new Date\(|SystemTime::now|UNIX_EPOCH\.elapsed/.test(
+        fs.readFileSync(path.join(ROOT, file), 'utf8')
+      )
+    );
     assert.deepEqual(readers, [
       'lib/commands/unsafe-arguments.js',
       'lib/helpers/call-status/write-call.js',
