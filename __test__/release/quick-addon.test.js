@@ -19,8 +19,7 @@ describe('after a quick build, the release build is needed by', () => {
     copyProjectFiles(cwd);
     fs.symlinkSync(path.join(ROOT, 'node_modules'), path.join(cwd, 'node_modules'));
     fs.copyFileSync(path.join(ROOT, binaryName()), path.join(cwd, binaryName()));
-    fs.mkdirSync(path.join(cwd, 'target'));
-    fs.writeFileSync(path.join(cwd, 'target/.native-stamp'), 'quick ');
+    fs.writeFileSync(path.join(cwd, '.native-stamp'), 'quick ');
     // Every build fails at once, and leaves the quick addon for the next command.
     fs.appendFileSync(path.join(cwd, 'Cargo.toml'), 'a syntax error');
   });

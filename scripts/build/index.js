@@ -34,7 +34,8 @@ const FLAGS = {
   ]
 };
 
-const STAMP = path.join(ROOT, 'target', '.native-stamp');
+/** Describes the addon beside it. In target/, it would be removed by `cargo clean`, while the addon stays. */
+const STAMP = path.join(ROOT, '.native-stamp');
 
 /** Writes to stderr, because `npm pack --json` needs stdout. @param {string} line */
 const say = (line) => process.stderr.write(`${line}\n`);
@@ -106,7 +107,6 @@ async function build(profile) {
   // The stamp must never describe another addon than the installed one.
   fs.rmSync(STAMP, { force: true });
   installBinary(library);
-  fs.mkdirSync(path.dirname(STAMP), { recursive: true });
   fs.writeFileSync(STAMP, currentStamp(profile));
   say(`built in ${since(start)}`);
 }
