@@ -3,19 +3,17 @@
 // A Sentinel in TILT mode accepts SENTINEL FAILOVER, and acts up to 30 seconds later, when no writes are paused.
 
 const assert = require('node:assert/strict');
-const { execFile } = require('node:child_process');
 const { once } = require('node:events');
 const net = require('node:net');
-const path = require('node:path');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const IORedis = require('ioredis');
-const { ROOT } = require('../../scripts/common/root');
 const { watchSentinels } = require('../../scripts/servers/sentinel-events');
 const { sentinelsFor } = require('../support/fixtures');
 const { LONG, unlessLongRun } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
+const { prestop, unlessLinux } = require('./prestop');
 
 /** A little more than SENTINEL_TILT_TRIGGER. */
 const STALL_MS = 2300;
@@ -151,22 +149,7 @@ describe('redis-native failover', { concurrency: 3 }, () => {
 });
 
 describe('prestop.sh', { concurrency: 2 }, () => {
-  /** The first Sentinel is the local one, which the script prefers. */
-  function prestop({ master, name, sentinels: [local, ...others] }) {
-    const env = {
-      PATH: process.env.PATH,
-      CLI: master.binary.replace(/server$/, 'cli'),
-      NODE: at(master),
-      MASTER_NAME: name,
-      LOCAL_SENTINEL: at(local),
-      SENTINELS: others.map(at).join()
-    };
-    return new Promise((resolve) => {
-      const script = path.join(ROOT, 'docs/operations/prestop.sh');
-      execFile('sh', [script], { env }, (_, stdout, stderr) => resolve(stdout + stderr));
-    });
-  }
-  const skip = process.platform !== 'linux' && 'not applicable: the script is for Linux';
+  const skip = unlessLinux;
 
   it('hands over through a Sentinel that is not in TILT mode', { skip }, async (t) => {
     const deployment = await sentinelsFor(t, OPTIONS);

@@ -1,8 +1,12 @@
 #!/bin/sh
-# Prepares the local data node for its stop, so that no client loses a write. A master promotes a replica while writes
-# are paused. A replica closes its port to other hosts until it starts again, so that the Sentinels cannot promote it.
+# Prepares the local data node for its stop. A master pauses writes, waits for a replica to catch up, and has the
+# Sentinels promote one. A replica closes its port to other hosts until it starts again, so that it cannot be promoted.
+# Writes can still be lost if the Sentinels promote an outdated replica, for example if all replicas lag by several
+# seconds, or if one cannot synchronize while another stops too. So repair replicas first, and stop one server at a time.
+#
 # The node must stop afterwards: this runs from redis-node.service, or as a preStop hook in Kubernetes. It needs
-# redis-cli and a few seconds, or up to about 32 s if Sentinels are in TILT mode and hang. Variables:
+# redis-cli. Without awk, it hands over without checking whether the replicas are current. It takes a few seconds, or
+# up to about 50 s if three Sentinels hang during another failover, and then return. Variables:
 #   SENTINELS      redis-0.redis:26379,redis-1.redis:26379,redis-2.redis:26379
 #   MASTER_NAME    mymaster
 #   CLI_OPTIONS    --user operator --tls --cacert /etc/redis/tls/ca.crt
@@ -36,6 +40,15 @@ pause_writes() {
   reply=$(query "$NODE" CLIENT PAUSE $PAUSE_MS WRITE)
   [ "$reply" = OK ] || fail "CLIENT PAUSE failed: $reply"
   is_paused=true
+}
+
+# Sets last_offset and paused_at. A WAIT for too many replicas makes them acknowledge that offset as soon as they have it.
+# It precedes the pause, during which the master would not ask them. If WAIT is denied, they acknowledge within a second.
+begin_pause() {
+  reply=$(printf '%s\n' ROLE 'WAIT 99 1' "CLIENT PAUSE $PAUSE_MS WRITE" | query "$NODE")
+  case $reply in *OK) is_paused=true ;; *) pause_writes ;; esac
+  last_offset=$(echo "$reply" | sed -n 2p)
+  paused_at=$(date +%s)
 }
 
 # Writes stay paused until the node stops, because they might reach no replica.
@@ -77,27 +90,105 @@ reported_masters() { # prints HOST PORT, once for each different reply
 }
 
 # In TILT mode, a Sentinel accepts SENTINEL FAILOVER, but acts up to 30 s later, when writes are no longer paused.
-is_in_tilt() { query "$1" INFO sentinel 2>/dev/null | grep -q '^sentinel_tilt:1'; } # SENTINEL
+sentinel_state() { # SENTINEL; prints "hung", "tilt" or nothing
+  info=$(query "$1" INFO sentinel 2>/dev/null)
+  # GNU's timeout exits with 124, and that of BusyBox with 143.
+  case $?:$info in
+  124:* | 143:*) echo hung ;;
+  *sentinel_tilt:1*) echo tilt ;;
+  esac
+}
+
+# A Sentinel's choices are the replicas with the best priority among those that it could promote. A connected replica
+# that it does not list counts as a choice too, because it may know that replica by another address. This prints:
+#   unlinked  if no choice is connected to this node. The Sentinel's master-link-status cannot decide that, because it
+#             is up to ten seconds old
+#   lagging   if some choices are connected, but none has acknowledged last_offset
+#   nothing   if a choice is current, if there is no choice, or if awk is missing
+#
+# awk reads a line for each replica in the node's ROLE, and then the Sentinel's fields of each replica, such as:
+#   connected 10.0.0.12 6379 52114     (the last number is the acknowledged offset)
+#   ip 10.0.0.12
+#   port 6379
+#   flags slave
+#   down-after-milliseconds 3000
+#   master-link-down-time 0
+#   slave-priority 100                 (follows all other fields that are needed)
+judge_choices() { # SENTINEL
+  command -v awk >/dev/null || return 0
+  {
+    query "$NODE" ROLE | sed 1,2d | paste - - - | sed 's/^/connected /'
+    query "$1" SENTINEL REPLICAS "$MASTER_NAME" 2>/dev/null | paste - -
+  } | awk -v needed="$last_offset" '
+    $1 == "connected" && NF == 4 { offsets[$2 " " $3] = $4 }
+    { field[$1] = $2 }
+
+    $1 == "slave-priority" {
+      address = field["ip"] " " field["port"]
+      is_listed[address] = 1
+      # Sentinel excludes these replicas, and prefers the lowest priority among the others.
+      if ($2 == 0 || field["flags"] ~ /down|disconnected/) next
+      if (field["master-link-down-time"] > 10 * field["down-after-milliseconds"]) next
+      priority[address] = $2
+      if (!best || $2 < best) best = $2
+    }
+
+    END {
+      for (address in offsets) {
+        is_choice = !is_listed[address] || (best && priority[address] == best)
+        if (!is_choice) continue
+        if (offsets[address] >= needed + 0) exit
+        is_lagging = 1
+      }
+      if (is_lagging) print "lagging"
+      else if (best) print "unlinked"
+    }'
+}
+
+# Sets choices. A promoted replica drops the writes that are still on their way to it, so this waits for those.
+# The Sentinels regard a paused master as down. Returns 1 if they are about to replace it by themselves, because a
+# requested failover could then promote a second replica.
+wait_for_choice() { # SENTINEL
+  while waited=$(($(date +%s) - paused_at)) && choices=$(judge_choices "$1") && [ "$choices" = lagging ]; do
+    [ $waited -le $FAILOVER_TIMEOUT_SECONDS ] || give_up "the replicas do not catch up."
+    if [ $waited -gt 1 ]; then
+      down_after=$(query "$1" SENTINEL MASTER "$MASTER_NAME" | sed -n '/^down-after-milliseconds$/ { n; p; }')
+      [ $((waited + 1)) -lt $((${down_after:-0} / 1000)) ] || return 1
+      pause_writes
+    fi
+    sleep 0.02
+  done
+}
 
 # The local Sentinel is the preferred leader, because the other servers may stop before the failover ends.
 start_failover() {
   refusal='no Sentinel replies.'
   # A Sentinel that hangs is left out, because it would execute the command in TILT mode.
   leaders="$(echo "$flags" | cut -d ' ' -f 1 | grep -xF "${LOCAL_SENTINEL:-none}") $live_sentinels"
-  deadline=$(($(date +%s) + FAILOVER_TIMEOUT_SECONDS))
+  begin_pause
+  deadline=$((paused_at + FAILOVER_TIMEOUT_SECONDS))
   rounds=0
   is_tilted=false
+
   # TILT mode ends by itself, so it is worth more than three rounds.
   while [ $rounds -lt 3 ] || { $is_tilted && [ "$(date +%s)" -lt "$deadline" ]; }; do
     rounds=$((rounds + 1))
     is_tilted=false
-    pause_writes
+    [ $rounds = 1 ] || pause_writes
     for leader in $leaders; do
-      if is_in_tilt "$leader"; then
+      case $(sentinel_state "$leader") in
+      hung) continue ;;
+      tilt)
         is_tilted=true
         refusal="$leader is in TILT mode."
         continue
-      fi
+        ;;
+      esac
+
+      wait_for_choice "$leader" || return 0
+      # Further rounds would prolong the pause, until the Sentinels elect that replica.
+      [ "$choices" != unlinked ] || give_up "$leader would promote a replica that is not connected to this node."
+
       reply=$(query "$leader" SENTINEL FAILOVER "$MASTER_NAME")
       [ "$reply" != OK ] || return 0
       refusal=${reply:-$refusal}
