@@ -88,7 +88,14 @@ for (const { name, option, data } of SUPERVISORS) {
       const site = await Site.installed(t, option);
       const copies = { first: 'before-restore-1', second: 'before-restore-2', third: 'before-restore' };
       await site.sh(BACK_UP);
-      for (const value of Object.keys(copies)) await site.sh(`cli -h ${FIRST} set key ${value}; ${RESTORE}`);
+      const restoreOver = (value) => site.sh(`cli -h ${FIRST} set key ${value}; ${RESTORE}`);
+      await restoreOver('first');
+      await restoreOver('second');
+
+      // Such a node saves no snapshot when it stops.
+      await site.sh(`cli -h ${FIRST} config set save ''; cli -h ${FIRST} config rewrite`);
+      await restoreOver('third');
+      assert.equal(await site.sh(`cli -h ${FIRST} config get save`), 'save');
 
       for (const [value, file] of Object.entries(copies))
         assert.equal(await site.sh(`ssh ${FIRST} grep -rl ${value} ${data}`), `${data}/${file}.rdb`);

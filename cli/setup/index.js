@@ -15,7 +15,7 @@ const { renew } = require('./renew');
 const { replace } = require('./replace');
 const { update } = require('./update');
 
-const USAGE = `usage: redis-native setup SERVER SERVER SERVER [options]
+const USAGE = `usage: redis-native setup SERVER SERVER SERVER... [options]
        redis-native setup --update | --renew | --replace OLD NEW
 
 Generates a Sentinel deployment: a folder for each server with its passwords and

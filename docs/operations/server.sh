@@ -10,7 +10,7 @@
 #   restart          restarts both with the installed version, or with the image in compose.yaml
 #   backup           saves both configuration files, because an older version cannot read those of a newer one
 #   restore          restarts a replica with the saved files and without data, and waits until it has the master's
-#   stop-sentinel
+#   stop-sentinel    stops only the Sentinel, and keeps it from starting at boot
 #   start-sentinel   starts the Sentinel with TLS if the data node replicates with TLS
 #
 # The other actions are internal. redis-node.service uses hand-over, and servers.sh uses the rest:
@@ -924,13 +924,17 @@ restore_configuration() {
 
 is_saving() { query_node INFO persistence | grep -qx 'rdb_bgsave_in_progress:1\|aof_rewrite_in_progress:1'; }
 
-# This does not use `redis-cli --rdb`, because the Sentinels would record that connection as a replica.
-send_data() {
+save_snapshot() {
   while is_saving; do sleep 0.5; done
   reply=$(query_node BGSAVE)
   [ "$reply" = 'Background saving started' ] || fail "BGSAVE failed: $reply"
   while is_saving; do sleep 0.5; done
   query_node INFO persistence | grep -qx rdb_last_bgsave_status:ok || fail "The node could not write a snapshot. Its log shows why."
+}
+
+# This does not use `redis-cli --rdb`, because the Sentinels would record that connection as a replica.
+send_data() {
+  save_snapshot
   locate_snapshot current
   tool cat "$data/$snapshot"
 }
@@ -967,6 +971,8 @@ replace_snapshot() {
 load_data() {
   is_master || refuse "This node is no longer the master."
   append_only=$(setting redis/redis.conf appendonly)
+  # Without a rule for snapshots, the node saves none at its stop.
+  [ -n "$(current save)" ] || (save_snapshot) || echo "WARNING: before-restore.rdb will be outdated or missing." >&2
   stop_node control stop redis
   $is_saved || echo "WARNING: before-restore.rdb will lack the last writes." >&2
   locate_snapshot configured
