@@ -24,5 +24,6 @@ it('doctor --failover refuses if it loses a permission during its question', {
 
   assert.equal((await writableMaster(deployment)).port, master.port, text);
   assert.match(inOneLine(text), /no acknowledged write is lost.*No failover was started: .*NOPERM/);
+  assert.match(inOneLine(text), /no acknowledged write is lost, unless .* stalls or fails/);
   assert.equal(code, 2);
 });

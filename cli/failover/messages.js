@@ -10,10 +10,12 @@ const UNPAUSED_FAILOVER_COST =
   'ioredis, node-redis and others lose what they write to the old master until they learn of the failover, ' +
   'which takes ioredis eight seconds or more';
 
+const UNLESS_FAULT = 'unless this command or a server stalls or fails meanwhile';
+
 /** @type {Record<import('./prepare').Mode, string>} */
 const CONSEQUENCES = {
-  held: 'The writes of all clients are paused for one or two seconds, and no acknowledged write is lost.',
-  coordinated: 'Valkey pauses the writes of all clients, and no acknowledged write is lost.',
+  held: `The writes of all clients are paused for one or two seconds, and no acknowledged write is lost, ${UNLESS_FAULT}.`,
+  coordinated: `Valkey pauses the writes of all clients, and no acknowledged write is lost, ${UNLESS_FAULT}.`,
   plain: `Writes are not paused: ${UNPAUSED_FAILOVER_COST}.`
 };
 
