@@ -95,6 +95,19 @@ describe('the deployment of docs/operations.md and docs/maintenance.md', {
     await site.audit(APP);
   });
 
+  it('keeps a raised memory limit after a restart, and on a replacement server', {
+    skip: noSite
+  }, async (t) => {
+    const site = await Site.installed(t);
+    assert.match(await site.sh(block('Raise the memory limit')), /^(?:OK ){6}/);
+
+    await site.sh(
+      `./servers.sh restart 10.0.0.13\n${block('Remove a server')}\n./servers.sh install 10.0.0.12`
+    );
+    for (const host of SERVERS)
+      assert.equal(await site.sh(`cli -h ${host} config get maxmemory`), `maxmemory ${4 * 2 ** 30}`);
+  });
+
   for (const server of ['redis-8.8', 'valkey-9.1']) {
     it(`starts again after a failover, with names and compose.yaml: ${server}`, {
       skip: noSite
