@@ -8,7 +8,8 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { inOneLine, runCommand } = require('../support/run-command');
 
-const THREE = ['127.0.0.1:7001', '127.0.0.1:7002', '127.0.0.1:7003'];
+/** Neither these ports nor those of their Sentinels are in the range from which the old Redis gets its port. */
+const THREE = ['127.0.0.1:13001', '127.0.0.1:13002', '127.0.0.1:13003'];
 
 async function setup(args, env, cwd = temporaryFolder('setup-')) {
   const { code, stdout, stderr } = await runCommand(['setup', ...args], { cwd, env });
@@ -25,7 +26,7 @@ async function setup(args, env, cwd = temporaryFolder('setup-')) {
 describe('redis-native setup', () => {
   it('writes private files with new passwords, prints no password, and overwrites nothing', async () => {
     const { text, cwd, read, files } = await setup(THREE);
-    assert.match(text, /ports .* 127\.0\.0\.1: 7001, 27001 /);
+    assert.match(text, /ports .* 127\.0\.0\.1: 13001, 33001 /);
     assert.doesNotMatch(text, /[\da-f]{48}/);
     for (const name of files) assert.equal(fs.statSync(path.join(cwd, name)).mode & 0o077, 0, name);
     const before = read('app.env');
@@ -43,8 +44,8 @@ describe('redis-native setup', () => {
       ...env,
       JAMBONES_REDIS_PASSWORD: 'secret'
     });
-    assert.match(read('127.0.0.1-7001/redis/redis.conf'), /^maxmemory-policy allkeys-lru$/m);
-    const [, flavour, version] = /image: (\w+).*:(.*)/.exec(read('127.0.0.1-7001/compose.yaml'));
+    assert.match(read('127.0.0.1-13001/redis/redis.conf'), /^maxmemory-policy allkeys-lru$/m);
+    const [, flavour, version] = /image: (\w+).*:(.*)/.exec(read('127.0.0.1-13001/compose.yaml'));
     assert.ok((await old.cli('INFO')).includes(`${flavour}_version:${version}.`));
     assert.match(
       text,
