@@ -26,10 +26,11 @@ const WORKING = `
   const events = [];
   for (const event of ['error', 'warning', 'close', 'failover']) client.on(event, (what) => events.push(String(what?.code ?? event)));
   let stop = false;
+  let maySubmit = true;
   let answered = 0;
   const work = async () => {
     while (!stop) {
-      await client.incr('n').then(() => answered++, ({ code }) => events.push(code));
+      if (maySubmit) await client.incr('n').then(() => answered++, ({ code }) => events.push(code));
       await new Promise((resolve) => setTimeout(resolve, 2));
     }
   };
@@ -62,10 +63,13 @@ describe('a paused process', () => {
       client.ping().then(async () => {
         // The process stops itself between two submissions. A signal from outside could arrive after a
         // deadline has started and before its command is written.
+        // For the same reason, no INCR may follow the GET: it would be held if the server took 10 ms to reply.
+        maySubmit = false;
         const inFlight = client.get('n');
         await new Promise(setImmediate);
         require('node:fs').writeSync(1, 'stopped\\n');
         process.kill(process.pid, 'SIGSTOP');
+        maySubmit = true;
         await inFlight;
         setTimeout(finish, 300);
       });
