@@ -51,11 +51,18 @@ const SITUATIONS = [
   ['the Sentinel has no choice, and will refuse', READY, { behind: 1, 'slave-priority': 0 }],
   ['the preferred replica is down', READY, { 'slave-priority': 1, flags: 's_down,slave' }, { behind: 0 }],
   [
+    'the preferred replica is silent, but not down yet',
+    READY,
+    { behind: 1, 'slave-priority': 1, 'last-ok-ping-reply': 12_000 },
+    { behind: 0 }
+  ],
+  [
     'the preferred replica has long been cut off',
     READY,
     { 'slave-priority': 1, 'master-link-down-time': 31_000 },
     { behind: 0 }
   ],
+  ['the only replica is silent', 'lagging', { behind: 1, 'last-ok-ping-reply': 12_000 }],
   ['both replicas lag', 'lagging', { behind: 1 }, { behind: 500 }],
   ['one replica lags, and one is not connected', 'lagging', { behind: 1 }, {}],
   ['the preferred replica lags', 'lagging', { behind: 0 }, { behind: 1, 'slave-priority': 20 }],

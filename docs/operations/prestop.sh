@@ -111,6 +111,7 @@ sentinel_state() { # SENTINEL; prints "hung", "tilt" or nothing
 #   ip 10.0.0.12
 #   port 6379
 #   flags slave
+#   last-ok-ping-reply 144
 #   down-after-milliseconds 3000
 #   master-link-down-time 0
 #   slave-priority 100                 (follows all other fields that are needed)
@@ -129,8 +130,11 @@ judge_choices() { # SENTINEL
       # Sentinel excludes these replicas, and prefers the lowest priority among the others.
       if ($2 == 0 || field["flags"] ~ /down|disconnected/) next
       if (field["master-link-down-time"] > 10 * field["down-after-milliseconds"]) next
-      priority[address] = $2
-      if (!best || $2 < best) best = $2
+      # Sentinel also excludes a replica that has been silent for five seconds. That replica may reply again, so it
+      # stays a choice, but ranks behind every real priority.
+      is_silent = field["last-ok-ping-reply"] > 5000
+      priority[address] = is_silent ? 1e10 : $2
+      if (!best || priority[address] < best) best = priority[address]
     }
 
     END {
