@@ -1,8 +1,8 @@
 #!/bin/sh
 # Prepares the local data node for its stop. A master pauses writes, waits for a replica to catch up, and has the
 # Sentinels promote one. A replica closes its port to other hosts until it starts again, so that it cannot be promoted.
-# Writes can still be lost if the Sentinels promote an outdated replica, for example if all replicas lag by several
-# seconds, or if one cannot synchronize while another stops too. So repair replicas first, and stop one server at a time.
+# Writes can still be lost if the Sentinels promote an outdated replica, for example if a replica lags, or if one
+# cannot synchronize while another stops too. So repair replicas first, and stop one server at a time.
 #
 # The node must stop afterwards: this runs from redis-node.service, or as a preStop hook in Kubernetes. It needs
 # redis-cli. Without awk, it hands over without checking whether the replicas are current. It takes a few seconds, or
