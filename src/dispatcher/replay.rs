@@ -13,8 +13,12 @@ use crate::time::Millis;
 
 /// With this many bytes kept for a replay, further writes wait for the confirmation.
 const MAX_REPLAY_BYTES: usize = 32 * 1024 * 1024;
-/// An older write is counted as lost, because a replay would probably undo newer writes.
+/// A write that is older when the client reaches the real master is counted as lost, because its replay would probably
+/// undo newer writes.
 const MAX_REPLAY_AGE_MS: Millis = 15_000;
+/// A replay that has begun in time may take this much longer, because a master that is paused or restarts delays the
+/// newer writes too.
+const REPLAY_GRACE_MS: Millis = 30_000;
 
 /// The writes that an unconfirmed master has acknowledged, in order.
 #[derive(Debug, Default)]
@@ -98,7 +102,7 @@ impl ReplayLog {
 
         if !is_replay {
             write.flags.insert(Flags::REPLAY | Flags::USER_TIMEOUT);
-            write.deadline = now + MAX_REPLAY_AGE_MS;
+            write.deadline = now + MAX_REPLAY_AGE_MS + REPLAY_GRACE_MS;
             write.history_mut().acknowledged_digest = reply.digest();
         }
 
@@ -151,7 +155,8 @@ impl ReplayLog {
             // If the node was a replica of the abandoned master, the promotion did succeed, and this is a later failover.
             let was_abandoned = !tracker.descends_from(&position);
             let is_safe = replicated == Replicated::No || write.flags.contains(Flags::IDEMPOTENT);
-            if was_abandoned && is_safe && database == current_database && now < write.deadline {
+            let is_recent = now + REPLAY_GRACE_MS < write.deadline;
+            if was_abandoned && is_safe && is_recent && database == current_database {
                 replays.push(write);
             } else {
                 tracker.count_lost(1);

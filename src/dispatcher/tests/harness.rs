@@ -50,7 +50,7 @@ pub struct Harness {
     runtime: Runtime,
     commands: Vec<String>,
     generation: u64,
-    /// The time at which commands are submitted.
+    /// The time at which commands are submitted and connections are made.
     pub now: Millis,
 }
 
@@ -99,6 +99,7 @@ impl Harness {
         let stream = tokio::net::UnixStream::from_std(other).and_then(Stream::unix).unwrap();
         self.generation += 1;
         let connection = Arc::new(Connection::new(self.generation, node(index), 0, stream));
+        connection.received_at(self.now);
         connection.set_identity(Some(Identity {
             server: process.into(),
             client_id: 1,

@@ -8,6 +8,7 @@ mod harness;
 mod hold;
 mod order;
 mod reconnect;
+mod replay;
 mod replica_wait;
 mod silence;
 mod watched_keys;
