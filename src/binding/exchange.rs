@@ -203,7 +203,7 @@ fn texts_to_js<'env>(env: &'env Env, tape: &mut Tape, fits: bool) -> Result<Opti
         0,
         strings(env, &tape.narrow, |chunk| {
             if is_large_drain && chunk.len() > MIN_EXTERNAL_CHUNK_BYTES {
-                return large::to_js(env, Large { data: chunk.to_vec(), is_text: true });
+                return large::to_external(env, Large { data: chunk.to_vec(), is_text: true });
             }
             Ok(env.create_string_latin1(chunk)?.to_unknown())
         })?,
@@ -217,9 +217,11 @@ fn texts_to_js<'env>(env: &'env Env, tape: &mut Tape, fits: bool) -> Result<Opti
         strings(env, &tape.bytes, |chunk| Ok(BufferSlice::copy_from(env, chunk)?.to_unknown()))?,
     )?;
 
+    let large_bytes: usize = tape.large.iter().map(|value| value.data.len()).sum();
+    let convert = if large_bytes > LARGE_DRAIN_BYTES { large::to_external } else { large::to_js };
     let mut large = env.create_array(0)?;
     for value in tape.large.drain(..) {
-        large.insert(large::to_js(env, value)?)?;
+        large.insert(convert(env, value)?)?;
     }
     all.set(3, large)?;
 

@@ -1,10 +1,12 @@
-//! Large values. Replies are passed to JavaScript without a copy; commands are copied once.
+//! Large values. A reply stays in Rust's memory, unless it is text and a copy on V8's heap costs the application less.
+//! `lib/connection/replies/large-texts.js` decides that. A command is copied once.
 
 use super::invalid;
 use crate::resp::Large;
 use libloading::os::unix::Library;
 use napi::bindgen_prelude::{Array, BufferSlice, Env, FromNapiValue, JsValue, Uint8Array, Unknown};
 use napi::{Result, ValueType, check_status, sys};
+use napi_derive::napi;
 use once_cell::sync::Lazy;
 use std::cell::Cell;
 use std::ffi::{c_char, c_void};
@@ -37,6 +39,15 @@ const DOUBLE_COUNTED_BYTES: i64 = 32 << 20;
 thread_local! {
     /// The bytes that were reported to V8 in addition to the real size.
     static EXTRA_BYTES: Cell<i64> = const { Cell::new(0) };
+    /// Each JavaScript thread has its own heap, and so its own setting.
+    static COPIES_TEXTS: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Sets whether [`to_js`] copies texts to the heap of this JavaScript thread.
+#[napi(catch_unwind)]
+#[cfg_attr(test, allow(dead_code, reason = "only JavaScript calls it"))]
+pub fn set_copies_large_texts(copies: bool) {
+    COPIES_TEXTS.set(copies);
 }
 
 /// The memory of an external string.
@@ -45,8 +56,16 @@ struct Owner {
     extra: i64,
 }
 
-/// Creates a JavaScript value whose data stays in Rust's memory.
+/// Creates a JavaScript value in the form that suits this thread's heap.
 pub(super) fn to_js(env: &Env, large: Large) -> Result<Unknown<'_>> {
+    if large.is_text && COPIES_TEXTS.get() {
+        return Ok(env.create_string_latin1(&large.data)?.to_unknown());
+    }
+    to_external(env, large)
+}
+
+/// Creates a JavaScript value whose data stays in Rust's memory.
+pub(super) fn to_external(env: &Env, large: Large) -> Result<Unknown<'_>> {
     if !large.is_text {
         return Ok(BufferSlice::from_data(env, large.data)?.to_unknown());
     }

@@ -112,7 +112,7 @@ impl Open {
 
         let is_plain = matches!(self.kind, Kind::Text | Kind::Status);
         if is_plain && held.len() >= LARGE && (as_bytes || held.is_ascii()) {
-            // The tape takes over the memory without a copy.
+            // The tape takes over the memory in which the parts were collected.
             push_status(self.kind, as_bytes, tape);
             tape.push_large(held, !as_bytes);
         } else {

@@ -12,7 +12,7 @@ pub use hash::{PlainHash, Shape};
 /// Payloads from here up are written to the next word instead.
 pub(super) const PAYLOAD_ESCAPE: u32 = (1 << (32 - KIND_BITS)) - 1;
 
-/// Longer values have their own memory, which JavaScript takes over instead of copying it.
+/// Longer values have their own memory, so that JavaScript can take it over.
 pub const LARGE: usize = if cfg!(fuzzing) { 128 } else { 128 * 1024 };
 
 /// A string this long gets a chunk of its own, which JavaScript uses without slicing. The sizes are small for the
@@ -21,7 +21,7 @@ pub(crate) const OWN_CHUNK: usize = if cfg!(fuzzing) { 16 } else { 4096 };
 /// A slice keeps its whole chunk alive in V8, so this is the most memory that one small string can retain.
 const MAX_CHUNK_ITEMS: usize = if cfg!(fuzzing) { 64 } else { 16 * 1024 };
 
-/// ASCII text or bytes that are passed to JavaScript without a copy.
+/// ASCII text or bytes in memory of their own. `src/binding/large.rs` passes them to JavaScript.
 #[derive(Debug, Clone)]
 pub struct Large {
     pub data: Vec<u8>,
