@@ -40,7 +40,7 @@ pub enum Exemption {
     /// node (seeds 289 and 62453124). The client's attempt to reach that node can outlast their report (seed 5009116).
     Unreported,
     /// The client has no connection, and does not try its last master, because it takes every Sentinel that answers for
-    /// one of another deployment (seed 424).
+    /// one of another deployment (seed 424). That can last as long as their master is down (seed 73519176).
     DistrustsAll,
     /// The client returns from another deployment only after a minute, because the unreachable Sentinels that it has
     /// discovered there count against the majority of its own (seeds 62452000 and 7000657).
@@ -228,6 +228,8 @@ fn can_guide(world: &World, id: usize) -> bool {
     let sentinel = &world.sentinels[id];
     let is_configured = id == 0 || !world.setup.discovers;
     let has_waited = is_configured && world.now >= sentinel.connected_at + NEW_SENTINEL_WAIT_MS;
-    let is_trusted = |known| has_waited || !world.view.is_foreign(known);
+    // Waiting need not make the client trust a Sentinel whose master is down.
+    let takes_over = has_waited && world.nodes[sentinel.master].answers();
+    let is_trusted = |known| takes_over || !world.view.is_foreign(known);
     sentinel.answers() && !sentinel.is_foreign() && world.id_in_view(id).is_some_and(is_trusted)
 }
