@@ -280,18 +280,27 @@ impl RefusedRequests {
     }
 
     /// If the server has refused writes for long, rejects those that later reads and other commands are waiting for.
+    /// No caller can repeat a replay, so that is rejected only once it is late.
     fn reject_awaited_writes(&self, queue: &mut Queue, tape: &mut Tape) {
-        let Some(error) = self.long_refusal() else { return };
+        let (Some(error), Some(writes)) = (self.long_refusal(), &self.writes) else { return };
         let mut awaited = Keys::default();
         let mut is_rejected = Vec::new();
+        let mut rejects_replays = false;
 
         // From the last request to the first, so that each write is compared with the requests behind it.
         for request in queue.waiting().iter().rev() {
             if !request.changes_data() && !request.flags.contains(Flags::INTERNAL) {
                 awaited.add_dependencies(request);
             }
-            let has_caller = !request.flags.has_no_caller();
-            is_rejected.push(request.changes_data() && has_caller && awaited.overlap(request));
+
+            let is_awaited = || request.changes_data() && awaited.overlap(request);
+            if request.is_late_replay(writes.confirmed) {
+                // Without this replay, the earlier ones could restore what it has overwritten or deleted.
+                rejects_replays |= is_awaited();
+                is_rejected.push(rejects_replays);
+            } else {
+                is_rejected.push(!request.flags.has_no_caller() && is_awaited());
+            }
         }
 
         queue.fail_waiting(tape, |request| {

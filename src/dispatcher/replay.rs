@@ -155,7 +155,7 @@ impl ReplayLog {
             // If the node was a replica of the abandoned master, the promotion did succeed, and this is a later failover.
             let was_abandoned = !tracker.descends_from(&position);
             let is_safe = replicated == Replicated::No || write.flags.contains(Flags::IDEMPOTENT);
-            let is_recent = now + REPLAY_GRACE_MS < write.deadline;
+            let is_recent = !write.is_late_replay(now);
             if was_abandoned && is_safe && is_recent && database == current_database {
                 replays.push(write);
             } else {
@@ -167,6 +167,11 @@ impl ReplayLog {
 }
 
 impl Request {
+    /// Whether this is a replay whose write is older than [`MAX_REPLAY_AGE_MS`].
+    pub(super) fn is_late_replay(&self, now: Millis) -> bool {
+        self.flags.contains(Flags::REPLAY) && now + REPLAY_GRACE_MS >= self.deadline
+    }
+
     /// Whether this request may be sent to an unconfirmed master.
     pub(super) fn suits_provisional_master(&self) -> bool {
         if self.changes_data() {

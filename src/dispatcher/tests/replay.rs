@@ -1,7 +1,7 @@
 //! Tests of the writes that a provisional master has acknowledged.
 
-use super::harness::{Harness, INCR, SET, bulk, master, promoted};
-use crate::dispatcher::{Directive, FailoverStatus, Gate};
+use super::harness::{Harness, INCR, READ, SET, bulk, master, promoted};
+use crate::dispatcher::{Directive, FailoverStatus, Flags, Gate};
 use crate::time::Millis;
 
 /// A client that uses a promoted replica before its announcement.
@@ -120,14 +120,16 @@ fn a_provisional_master_gets_writes_until_32_mib_are_kept_for_a_replay() {
     assert!((7_500..8_400).contains(&count), "{count} writes");
 }
 
-/// A client that reaches the real master when the `SET` of an abandoned promotion has this age.
-fn returning_after(age: Millis) -> Harness {
+/// A client that reaches the real master when the writes of an abandoned promotion have this age.
+fn returning_after(age: Millis, writes: &[(&str, Flags)]) -> Harness {
     let mut harness = on_provisional_master();
     // This stops the real clock.
     harness.advance(1);
-    harness.submit(&[("set k v", SET)]);
-    harness.reply(&format!("+OK\r\n{}", bulk(&promoted(100))));
-    assert_eq!(harness.settled(), "set k v = OK");
+    for &write in writes {
+        harness.submit(&[write]);
+        harness.reply(&format!("+OK\r\n{}", bulk(&promoted(100))));
+        assert_eq!(harness.settled(), format!("{} = OK", write.0));
+    }
 
     harness.advance(age);
     harness.now = harness.client.now();
@@ -141,7 +143,7 @@ fn returning_after(age: Millis) -> Harness {
 #[test]
 fn a_replay_begins_only_within_15_seconds() {
     for (age, is_replayed) in [(14_900, true), (15_100, false)] {
-        let mut harness = returning_after(age);
+        let mut harness = returning_after(age, &[("set k v", SET)]);
         assert_eq!(harness.sent().contains("set k v"), is_replayed);
         assert_eq!(harness.lost(), u64::from(!is_replayed));
     }
@@ -150,7 +152,7 @@ fn a_replay_begins_only_within_15_seconds() {
 #[test]
 fn a_replay_outlasts_a_pause_and_a_restart_until_the_write_is_45_seconds_old() {
     for (pause, is_replayed) in [(22_000, true), (43_900, true), (44_100, false)] {
-        let mut harness = returning_after(1_000);
+        let mut harness = returning_after(1_000, &[("set k v", SET)]);
         assert!(harness.sent().contains("set k v"));
 
         harness.advance(pause);
@@ -160,5 +162,33 @@ fn a_replay_outlasts_a_pause_and_a_restart_until_the_write_is_45_seconds_old() {
         harness.connect(0, "restarted", &master(100));
         assert_eq!(harness.sent().contains("set k v"), is_replayed, "after {pause} ms");
         assert_eq!(harness.lost(), u64::from(!is_replayed));
+    }
+}
+
+/// Refuses the writes that the client has sent, and answers its probes.
+fn refuse_writes(harness: &mut Harness) {
+    let reply_to = |command| match command {
+        "" => panic!("nothing was sent"),
+        "role" | "info replication" => bulk(&master(100)),
+        _ => "-NOREPLICAS Not enough good replicas to write.\r\n".to_owned(),
+    };
+    let sent = harness.sent();
+    harness.reply(&sent.split("; ").map(reply_to).collect::<String>());
+}
+
+#[test]
+fn a_read_waits_for_a_refused_replay_only_until_the_write_is_15_seconds_old() {
+    // The read does not depend on the SET, but that alone would restore a deleted key.
+    let writes = [("set a v", SET), ("del a b", SET.difference(Flags::ONE_KEY))];
+    for (wait, lost) in [(13_900, 0), (14_100, 2)] {
+        let mut harness = returning_after(1_000, &writes);
+        refuse_writes(&mut harness);
+        harness.submit(&[("get b", READ)]);
+
+        harness.advance(wait);
+        harness.tick(0);
+        refuse_writes(&mut harness);
+        assert_eq!(harness.sent().contains("get b"), lost > 0);
+        assert_eq!(harness.lost(), lost);
     }
 }
