@@ -213,14 +213,17 @@ class Lifecycle {
   }
 
   /**
-   * After `disconnect()`, the client reports only its end. After `quit()`, it may still have to connect.
+   * After `disconnect()`, the client reports only its end, and the replays that it has given up. After `quit()`, it may
+   * still have to connect.
    * @param {Notice} notice
    */
-  #isHandledWhileClosing({ kind }) {
+  #isHandledWhileClosing(notice) {
     const { status } = this;
-    switch (kind) {
+    switch (notice.kind) {
       case 'ended':
         return true;
+      case 'warning':
+        return notice.code === 'REDIS_PROMOTION_ABANDONED';
       case 'connecting':
         // `open()` has set the status of the first attempt, and its event must still follow.
         return status === 'connecting' && this.#lastError === undefined;

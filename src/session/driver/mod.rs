@@ -265,8 +265,10 @@ impl Driver {
 
     fn end(&mut self) {
         self.ended = true;
-        self.stop_replacing();
         self.client.close();
+        // The close has counted the pending replays as lost, and no caller would learn of that.
+        self.report();
+        self.stop_replacing();
         self.client.outbox.notify(Notice::Ended);
     }
 }
