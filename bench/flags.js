@@ -13,14 +13,14 @@ const CLIENT_IDS = CLIENTS.map(({ id }) => id);
 const USAGE = `usage: npm run bench -- [options]
 
 Without options, measures everything in docs/performance on Node.js 24 and
-rewrites its tables (about four minutes). Partial runs only print their results.
+rewrites its tables (about five minutes). Partial runs only print their results.
 
   --quick          fewer cases and shorter rounds (about a minute)
   --only REGEX     run the cases whose id matches, including unpublished ones;
                    --only . runs all of them (about half an hour)
   --growth         measure how cost grows with value size and clients, and extreme loads
   --alpine         compare all clients on musl, as in Alpine, and on glibc, and
-                   rewrite only that table (about three minutes, after the builds)
+                   rewrite only that table (about five minutes, after the builds)
   --clients A,B    compare only these clients in the command cases:
                    ${CLIENT_IDS.slice(0, 4).join(', ')},
                    ${CLIENT_IDS.slice(4).join(', ')}
@@ -34,9 +34,9 @@ rewrites its tables (about four minutes). Partial runs only print their results.
                    (default target/bench-history.json)
   --write          rewrite docs/performance even after a partial run
 
-Example ids: call-sentinel@200-60k, write-sentinel-tls-incr@1, wait-near, get64@100,
-background, updateCallStatus@50, listCalls-rtt, memory-in-flight, loading, observers,
-growth-clients, extreme-clients.`;
+Example ids: call-sentinel@200-60k, prompt@200-213k, write-sentinel-tls-incr@1,
+wait-near, get64@100, background, updateCallStatus@50, listCalls-rtt, memory-in-flight,
+loading, observers, growth-clients, extreme-clients.`;
 
 /**
  * @param {string} flag

@@ -52,6 +52,9 @@ export interface Operation {
   verify?(loops: number): Promise<unknown>;
 }
 
+/** One phone call or one prompt. It passes the duration of each of its steps to `timed`. */
+export type Task = (serial: number, timed: (ms: number) => void) => Promise<void>;
+
 /** A helper that walks over many keys. */
 export interface Single {
   label: string;

@@ -8,11 +8,49 @@ const path = require('node:path');
 const { it } = require('node:test');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { findRedis } = require('../../scripts/servers/redis-binary');
 
-function check(flags, file) {
+function bench(flags, more = [], env = process.env) {
   const args = [require.resolve('../../bench'), ...flags.split(' '), '--rounds', '1', '--slice', '20'];
-  return spawnSync(process.execPath, [...args, '--check', '--history', file], { encoding: 'utf8' });
+  return spawnSync(process.execPath, [...args, ...more], { encoding: 'utf8', env });
 }
+
+const check = (flags, file) => bench(flags, ['--check', '--history', file]);
+
+it('the app of the phone calls has about 50 MB of live objects', () => {
+  const script = `const used = () => (gc(), process.memoryUsage().heapUsed / 1e6);
+    const before = used();
+    require(${JSON.stringify(require.resolve('../../bench/calls/app'))}).fillHeap();
+    used() - before`;
+  const { stdout } = spawnSync(process.execPath, ['--expose-gc', '-p', script], { encoding: 'utf8' });
+  assert.ok(Math.abs(Number(stdout) - 50) < 10, stdout);
+});
+
+it('bench measures cached prompts with both libraries, and without Redis', () => {
+  const { status, stdout, stderr } = bench('--only ^prompt');
+  assert.equal(status, 0, stdout + stderr);
+  for (const client of ['this package', 'realtimedb-helpers', 'the workload alone'])
+    assert.match(stdout, new RegExp(`^ +${client} +[\\d.]+ +[\\d.]+ +[\\d.]+x `, 'm'));
+});
+
+it('bench compares commands with redis-benchmark, but does not count it as a client', () => {
+  const { status, stdout, stderr } = bench('--quick --only ^(get64|hgetall)@100$');
+  assert.equal(status, 0, stdout + stderr);
+  assert.equal(stdout.match(/^ +redis-benchmark +\d/gm).length, 2);
+  assert.match(stdout, /ops\/s vs redis-benchmark/);
+  assert.doesNotMatch(stdout, /in flight .*redis-benchmark/);
+});
+
+it('bench omits that column if redis-benchmark is missing', async () => {
+  const folder = temporaryFolder('bench-');
+  const server = path.join(folder, 'redis-server');
+  fs.symlinkSync((await findRedis()).server, server);
+  const env = { ...process.env, PATH: folder, REDIS_SERVER_BIN: server };
+  const { status, stdout, stderr } = bench('--quick --only ^get64@100$', [], env);
+  assert.equal(status, 0, stdout + stderr);
+  assert.match(stdout, /ops\/s vs fastest/);
+  assert.doesNotMatch(stdout, /redis-benchmark/);
+});
 
 it('bench --check fails only for a ratio that is worse than the recorded ones', () => {
   const file = path.join(temporaryFolder('bench-'), 'history.json');

@@ -1,19 +1,24 @@
 'use strict';
 
-/** The process of one library in one case. `sections/calls.js` controls it. */
+/** The process of one library in one case of the phone calls or the cached prompts. */
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { readClocks } = require('../measure/clocks');
 const { quantile } = require('../stats');
+const { fillHeap, traced } = require('./app');
 const { NO_HELPERS, prepareCalls } = require('./call');
+const { preparePrompts } = require('./prompt');
 const { openSocketHelpers } = require('./socket');
 const { serve } = require('../../scripts/workload/client-process');
 const { openLibrary } = require('../clients/connect');
 
-const WARM_UP_CALLS = 3000;
+const WORKLOADS = {
+  call: { prepare: prepareCalls, warmUps: 3000 },
+  prompt: { prepare: preparePrompts, warmUps: 1000 }
+};
 const AT_ONCE = 5;
 
-/** @type {(serial: number, timed: (ms: number) => void) => Promise<void>} */
+/** @type {import('../types').Task} */
 let call;
 
 /** @param {{id: string, target: import('../types').Target, kilobytes: number}} request */
@@ -23,10 +28,13 @@ function openHelpers({ id, target, kilobytes }) {
   return openLibrary(id, target);
 }
 
-/** @param {Parameters<typeof openHelpers>[0]} request */
+/** @param {Parameters<typeof openHelpers>[0] & {workload?: keyof typeof WORKLOADS}} request */
 async function open(request) {
-  call = await prepareCalls(await openHelpers(request), request.kilobytes);
-  let left = WARM_UP_CALLS;
+  const { prepare, warmUps } = WORKLOADS[request.workload ?? 'call'];
+  fillHeap();
+  call = traced(await prepare(await openHelpers(request), request.kilobytes));
+
+  let left = warmUps;
   const loop = async () => {
     while (left-- > 0) await call(left, () => undefined);
   };

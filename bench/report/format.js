@@ -5,6 +5,9 @@ const { ORIGINAL, OWN } = require('../clients');
 /** @import { Samples } from '../stats' */
 /** @import { Row } from '../types' */
 
+/** The caption of a table whose clients run without the heap of an app. */
+const EMPTY_PROCESS = 'Each client runs in an empty process.';
+
 /** @param {number} value operations per second */
 function rate(value) {
   if (!Number.isFinite(value)) return '-';
@@ -56,4 +59,4 @@ function markdownTable(rows) {
   return [headings, rule, ...lines].map((line) => `| ${line.join(' | ')} |`).join('\n');
 }
 
-module.exports = { cells, decimal, markdownTable, pairs, rate, terminalTable, times };
+module.exports = { EMPTY_PROCESS, cells, decimal, markdownTable, pairs, rate, terminalTable, times };

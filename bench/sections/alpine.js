@@ -6,12 +6,30 @@ const { CLIENTS, LIBRARIES, LIMIT, OWN } = require('../clients');
 const { SETUPS } = require('../deployments');
 const { decimal, times } = require('../report/format');
 const { IDLE, KEEP_HEAP, SLICES, TYPICAL } = require('./calls');
+const { PROMPT, PROMPT_ID } = require('./prompts');
 
 /** @import { Run } from '../run' */
 /** @import { Samples } from '../stats' */
 /** @import { Contender, Named, Systems, Target } from '../types' */
 /** @typedef {(libc: string, client: string) => number} Cost microseconds of process CPU */
 
+/** These cases run in a process like the feature server. */
+const IN_APP = [
+  {
+    id: `call-sentinel@${TYPICAL.perSecond}-${TYPICAL.kilobytes}k`,
+    title: `phone call through Sentinels, prompt of ${TYPICAL.kilobytes} kB`,
+    setup: SETUPS.sentinel,
+    subtractsWorkload: true,
+    load: { workload: 'call', ...TYPICAL, slices: SLICES }
+  },
+  {
+    id: PROMPT_ID,
+    title: `prompt of ${PROMPT.kilobytes} kB, parsed and decoded`,
+    setup: SETUPS.standalone,
+    subtractsWorkload: false,
+    load: PROMPT
+  }
+];
 /** @type {Array<[id: string, label: string, operation: object, inFlight: number]>} */
 const COMMANDS = [
   ['get64', 'GET 64 B', { command: 'get', bytes: 64 }, 100],
@@ -65,25 +83,25 @@ function rowOf(title, clients, cost) {
   ];
 }
 
-/** @param {Run} run @param {Systems} systems @param {number} rounds */
-async function phoneCall(run, systems, rounds) {
-  const { perSecond, kilobytes } = TYPICAL;
-  const id = `call-sentinel@${perSecond}-${kilobytes}k`;
-  if (!run.wants(id)) return [];
-
-  const { target, env } = await run.deploy(SETUPS.sentinel);
+/** @param {Run} run @param {Systems} systems @param {number} rounds @param {typeof IN_APP[0]} appCase */
+async function inApp(run, systems, rounds, { id, title, setup, subtractsWorkload, load }) {
+  const { workload, perSecond, kilobytes, slices } = load;
+  const { target, env } = await run.deploy(setup);
+  const clients = subtractsWorkload ? [...LIBRARIES, IDLE] : LIBRARIES;
   const how = { file: 'calls/worker.js', env, execArgv: KEEP_HEAP };
-  const contenders = await openOnEach(run, systems, [...LIBRARIES, IDLE], { target, kilobytes }, how);
-  const load = { perSecond, ms: SLICES * run.flags.slice };
-  const seen = await run.compare(id, contenders, ({ ask }) => ask('measure', load), {
+  const contenders = await openOnEach(run, systems, clients, { target, workload, kilobytes }, how);
+
+  const round = { perSecond, ms: slices * run.flags.slice };
+  const seen = await run.compare(id, contenders, ({ ask }) => ask('measure', round), {
     rounds,
     warmUp: false
   });
   await run.clear();
 
   const cost = costIn(seen);
-  const title = `phone call through Sentinels, prompt of ${kilobytes} kB`;
-  return [rowOf(title, LIBRARIES, (libc, client) => cost(libc, client) - cost(libc, IDLE.id))];
+  /** @type {Cost} */
+  const withoutWorkload = (libc, client) => cost(libc, client) - cost(libc, IDLE.id);
+  return rowOf(title, LIBRARIES, subtractsWorkload ? withoutWorkload : cost);
 }
 
 /** @param {Run} run @param {Systems} systems @param {number} rounds */
@@ -106,8 +124,17 @@ async function commands(run, systems, rounds) {
 /** @param {Run} run @param {Systems} systems */
 async function alpine(run, systems) {
   const rounds = run.flags.rounds + (run.flags.quick ? 0 : EXTRA_ROUNDS);
-  const rows = [...(await phoneCall(run, systems, rounds)), ...(await commands(run, systems, rounds))];
-  run.show('Process CPU on musl and on glibc', rows, 'The times are for one phone call or one command.');
+  const rows = [];
+  for (const appCase of IN_APP)
+    if (run.wants(appCase.id)) rows.push(await inApp(run, systems, rounds, appCase));
+  rows.push(...(await commands(run, systems, rounds)));
+
+  run.show(
+    'Process CPU on musl and on glibc',
+    rows,
+    'The times are for one phone call, one prompt or one command. ' +
+      'Phone calls and prompts run in an app like the feature server, and commands in an empty process.'
+  );
 }
 
 module.exports = { alpine };

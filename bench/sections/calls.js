@@ -1,5 +1,6 @@
 'use strict';
 
+const { LIVE_MEGABYTES } = require('../calls/app');
 const { LIBRARIES, ORIGINAL, OWN } = require('../clients');
 const { SETUPS } = require('../deployments');
 const { withMasterCpu } = require('../measure/server');
@@ -115,7 +116,7 @@ function summary({ perSecond }, cost, costs) {
   const [own, original] = [OWN, ORIGINAL].map((id) => ((cost(id, 'mainCpu') * perSecond) / 1e4).toFixed(0));
   return (
     `At ${perSecond} simulated phone calls per second, each with nine requests through Sentinels, this package takes ` +
-    `${own} % of a core from the app's main thread, and realtimedb-helpers takes ${original} %. ` +
+    `${own} % of a core from the main thread of an app like the feature server, and realtimedb-helpers takes ${original} %. ` +
     `Depending on the setup, a phone call costs the Redis master ${masterRange(costs)} with realtimedb-helpers.`
   );
 }
@@ -139,7 +140,8 @@ async function calls(run) {
   run.show(
     'Phone calls',
     rows,
-    `The app handles ${perSecond} phone calls per second, and each call reads an audio prompt of ${kilobytes} kB. ` +
+    `Like the feature server, the app has about ${LIVE_MEGABYTES} MB of live objects, and uses an \`AsyncLocalStorage\`. ` +
+      `It handles ${perSecond} phone calls per second, and each call reads an audio prompt of ${kilobytes} kB. ` +
       'The CPU times are for one phone call, and the latencies (p50 and p99) are for one call of a helper function.',
     ['main CPU ratio', 'master CPU ratio']
   );

@@ -2,14 +2,15 @@
 
 const { say } = require('../../scripts/common/output');
 const { BASELINE, CLIENTS, LIMIT, OBSERVED, OWN, versionOf } = require('../clients');
+const { REDIS_BENCHMARK, openRedisBenchmark } = require('../clients/redis-benchmark');
 const { charts } = require('../report/charts');
-const { cells, decimal, rate, terminalTable, times } = require('../report/format');
+const { EMPTY_PROCESS, cells, decimal, rate, terminalTable, times } = require('../report/format');
 
 /** @import { Run } from '../run' */
 /** @import { Samples } from '../stats' */
 
 const GET = { command: 'get', bytes: 64 };
-/** @type {Array<[id: string, label: string, operation: object, whenByInFlight: Record<number, string>]>} */
+/** @type {Array<[id: string, label: string, operation: {command: string, bytes?: number, isAscii?: boolean}, whenByInFlight: Record<number, string>]>} */
 const CASES = [
   ['get64', 'GET 64 B', GET, { 1: 'quick', 10: 'asked', 100: 'quick', 1000: 'asked' }],
   [
@@ -51,19 +52,21 @@ const clientRow = (seen, { id, label }) => [
 
 /** @param {Samples} seen @returns {string} the id of the other client with the highest throughput */
 function fastestOther(seen) {
-  const others = [...seen.byId.keys()].filter((id) => id !== OWN && id !== LIMIT);
+  const others = [...seen.byId.keys()].filter((id) => ![OWN, LIMIT, REDIS_BENCHMARK].includes(id));
   return others.sort((a, b) => seen.of(b, 'opsPerSecond') - seen.of(a, 'opsPerSecond'))[0];
 }
 
-/** @param {{title: string, seen: Samples}} measured */
-function ownRow({ title, seen }) {
+/** @param {{title: string, seen: Samples}} measured @param {boolean} hasRedisBenchmark */
+function ownRow({ title, seen }, hasRedisBenchmark) {
   const fastest = fastestOther(seen);
+  const limit = [`ops/s vs ${REDIS_BENCHMARK}`, times(seen.ratio(OWN, REDIS_BENCHMARK, 'opsPerSecond'))];
   return [
     ['case', title],
     ['ops/s', rate(seen.of(OWN, 'opsPerSecond'))],
     ['ops/s vs fastest', times(seen.ratio(OWN, fastest, 'opsPerSecond'))],
     ['fastest other client', CLIENTS.find(({ id }) => id === fastest)?.label ?? '-'],
     ['ops/s vs ioredis 5', times(seen.ratio(OWN, BASELINE, 'opsPerSecond'))],
+    ...(hasRedisBenchmark ? [limit] : []),
     ['main CPU vs fastest', times(seen.ratio(OWN, fastest, 'mainCpu'))],
     ...cells(seen, OWN, {
       mainCpu: 'main CPU µs',
@@ -80,7 +83,7 @@ function summary(measured) {
     .map(({ title, seen }) => ({ title, ratio: seen.ratio(OWN, fastestOther(seen), 'opsPerSecond') }))
     .sort((a, b) => a.ratio - b.ratio)
     .map(({ title, ratio }) => `${times(ratio)} (${title})`);
-  return `On a standalone Redis, this package's throughput is between ${cases[0]} and ${cases.at(-1)} that of the fastest other Node.js client.`;
+  return `In an empty process and on a standalone Redis, this package's throughput is between ${cases[0]} and ${cases.at(-1)} that of the fastest other Node.js client.`;
 }
 
 /** @param {Run} run @param {import('../types').Contender[]} clients */
@@ -101,8 +104,12 @@ async function background(run, clients) {
 /** Runs each case with each client. The terminal shows all clients, the page only this package. @param {Run} run */
 async function commands(run) {
   const chosen = CLIENTS.filter(({ id }) => run.flags.clients?.includes(id) ?? true);
-  const open = async (isEncrypted = false) => run.open(chosen, { target: await run.server(isEncrypted) });
+  const open = async (isEncrypted = false) => {
+    const target = await run.server(isEncrypted);
+    return { target, clients: await run.open(chosen, { target }) };
+  };
   const rounds = run.flags.rounds + (run.flags.quick ? 0 : EXTRA_ROUNDS);
+
   let plain;
   const measured = [];
   for (const [name, label, operation, loads] of CASES) {
@@ -110,32 +117,34 @@ async function commands(run) {
       const id = `${name}@${inFlight}`;
       if (!run.wants(id, when)) continue;
       plain ??= await open();
-      const clients = name.endsWith('-tls') ? await open(true) : plain;
+      const { target, clients } = name.endsWith('-tls') ? await open(true) : plain;
       const load = { operation, inFlight: Number(inFlight) };
-      const seen = await run.compare(id, clients, ({ ask }, ms) => ask('slice', { ...load, ms }), { rounds });
+      const limits = run.flags.clients ? [] : await openRedisBenchmark(target, load);
+      const all = [...clients, ...limits];
+      const seen = await run.compare(id, all, ({ ask }, ms) => ask('slice', { ...load, ms }), { rounds });
+
       const title = `${label}, ${inFlight} in flight`;
-      const rows = chosen.map((client) => clientRow(seen, client));
+      const rows = [...chosen, ...limits].map((client) => clientRow(seen, client));
       say(terminalTable(title, rows));
       measured.push({ id, title, seen });
       run.ratios[`${id} throughput`] = seen.ratio(OWN, BASELINE, 'opsPerSecond');
       run.ratios[`${id} main-thread CPU saved`] = seen.ratio(BASELINE, OWN, 'mainCpu');
     }
   }
-  run.show('Commands', measured.map(ownRow), undefined, [
-    'main CPU µs',
-    'process CPU µs',
-    'p50 µs',
-    'p99 µs'
-  ]);
+
+  const hasRedisBenchmark = measured.some(({ seen }) => seen.byId.has(REDIS_BENCHMARK));
+  const ownRows = measured.map((one) => ownRow(one, hasRedisBenchmark));
+  run.show('Commands', ownRows, EMPTY_PROCESS, ['main CPU µs', 'process CPU µs', 'p50 µs', 'p99 µs']);
   if (measured.length > 0) run.readme.push(summary(measured));
   charts(run, measured);
+
   const settings = chosen.map(({ id, label, module, settings }) => [
     ['client', label],
     ['version', id === LIMIT ? '' : versionOf(module)],
     ['settings', settings]
   ]);
   if (plain) say(terminalTable('Clients', settings));
-  if (run.wants('background', 'asked')) await background(run, plain ?? (await open()));
+  if (run.wants('background', 'asked')) await background(run, (plain ?? (await open())).clients);
 }
 
 /** What metrics and traces cost, for docs/observability.md. @param {Run} run */

@@ -6,7 +6,7 @@ const { LIBRARIES, ORIGINAL, OWN } = require('../clients');
 const { CONCURRENT, LOOPS } = require('../helpers/concurrent');
 const { SINGLE } = require('../helpers/single');
 const { withServerLoad, withSlowLog } = require('../measure/server');
-const { cells, decimal, pairs, times } = require('../report/format');
+const { EMPTY_PROCESS, cells, decimal, pairs, times } = require('../report/format');
 
 /** @import { Run } from '../run' */
 /** @import { Contender } from '../types' */
@@ -80,7 +80,7 @@ async function helpers(run) {
   // Timers have a resolution of 1 ms, so the proxy adds the whole round trip to the replies.
   const proxy = await startDelayProxy(target, 1);
   const far = await run.open(LIBRARIES, { target: { host: proxy.host, port: proxy.port }, isLibrary: true });
-  run.show('Helpers', await concurrent(run, seeder, near), undefined, ['main CPU µs', 'server busy %']);
+  run.show('Helpers', await concurrent(run, seeder, near), EMPTY_PROCESS, ['main CPU µs', 'server busy %']);
   const rows = [...(await single(run, seeder, near)), ...(await single(run, seeder, far, true))];
   run.show('Helpers that scan many keys', rows, undefined, ['speed-up', 'main CPU ms']);
   proxy.stop();

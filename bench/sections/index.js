@@ -15,6 +15,7 @@ const { commands, observers } = require('./commands');
 const { extremes, growth } = require('./growth');
 const { helpers } = require('./helpers');
 const { loading, memory } = require('./memory');
+const { prompts } = require('./prompts');
 const { waitReplicas } = require('./wait-replicas');
 const { writes } = require('./writes');
 
@@ -43,7 +44,7 @@ async function sectionsFor(flags) {
     const systems = await prepareSystems();
     return [(run) => alpine(run, systems)];
   }
-  const usual = [calls, writes, waitReplicas, commands, observers, helpers, memory, loading];
+  const usual = [calls, prompts, writes, waitReplicas, commands, observers, helpers, memory, loading];
   return [...(flags.growth ? [] : usual), ...(flags.growth || flags.only ? [growth, extremes] : [])];
 }
 

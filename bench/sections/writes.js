@@ -3,7 +3,7 @@
 const { LIBRARIES, ORIGINAL, OWN } = require('../clients');
 const { SETUPS } = require('../deployments');
 const { withMasterCpu } = require('../measure/server');
-const { decimal, rate, times } = require('../report/format');
+const { EMPTY_PROCESS, decimal, rate, times } = require('../report/format');
 
 /** @import { Run } from '../run' */
 
@@ -51,7 +51,7 @@ async function writes(run) {
       ]);
     }
     await run.clear();
-    run.show(`Writes: ${setup.label}`, rows, undefined, ['main CPU µs', 'master CPU µs', 'p99 µs']);
+    run.show(`Writes: ${setup.label}`, rows, EMPTY_PROCESS, ['main CPU µs', 'master CPU µs', 'p99 µs']);
   }
 }
 
