@@ -3,8 +3,11 @@
 const { parseArgs } = require('node:util');
 const { version } = require('../package.json');
 const { CommandLineError } = require('./terminal/command-line-error');
+const { hidePasswordOf, withoutPasswords } = require('./terminal/hidden-passwords');
 const { write } = require('./terminal/say');
 const { escapeControlChars } = require('../lib/escape-control-chars');
+const { masked } = require('../lib/options/configuration-error');
+const { containsPassword } = require('../lib/options/find-password');
 
 const USAGE = `usage: redis-native <command> [options]
 
@@ -48,7 +51,32 @@ function readFlags(args, command) {
     return parseArgs({ args, options: { ...command.OPTIONS, ...COMMON }, allowPositionals: true });
   } catch (error) {
     const [reason] = /** @type {Error} */ (error).message.split('. ');
-    throw new CommandLineError(reason, command.USAGE);
+    // If a space is missing, the name of an unknown option includes its value.
+    throw new CommandLineError(
+      reason.replace(/^(Unknown option '[\w-]*)[^\w'-].*/s, "$1...'"),
+      command.USAGE
+    );
+  }
+}
+
+/**
+ * Refuses a password in an address or a number, whose errors would quote parts of it. A path or a dependency may be
+ * valid with one, so that password is only hidden.
+ * @param {string} name of the command
+ * @param {Record<string, unknown>} values
+ * @param {string[]} positionals
+ */
+function checkPasswords(name, { out, spec, vendor, ...others }, positionals) {
+  const paths = [out, spec, vendor, ...(name === 'swap' ? positionals : [])];
+  for (const path of paths) if (typeof path === 'string') hidePasswordOf(path);
+
+  // The other commands quote no positional argument.
+  const words = [...Object.values(others), ...(name === 'setup' ? positionals : [])];
+  if (words.some((word) => containsPassword(word) || String(word).includes('@'))) {
+    throw new CommandLineError(
+      'An argument contains a user or a password. Write an address as HOST or HOST:PORT, ' +
+        'and put the credentials into variables, such as JAMBONES_REDIS_PASSWORD.'
+    );
   }
 }
 
@@ -70,12 +98,14 @@ async function main(args) {
   const [name = '--help', ...rest] = args[0] === 'help' ? [...args.slice(1), '--help'] : args;
   if (name === '--version' || name === '-v') return print(version);
   if (name === '--help' || name === '-h') return print(USAGE);
-  if (!Object.hasOwn(COMMANDS, name)) throw new CommandLineError(`unknown command: ${name}`, USAGE);
+  if (!Object.hasOwn(COMMANDS, name)) throw new CommandLineError(`unknown command: ${masked(name)}`, USAGE);
 
   const command = COMMANDS[name]();
   const { values, positionals } = readFlags(rest, command);
   if (values.help || positionals[0] === 'help') return print(command.USAGE);
   if (values.version) return print(version);
+
+  checkPasswords(name, values, positionals);
   return command.run(values, positionals);
 }
 
@@ -86,6 +116,6 @@ async function main(args) {
 const textOf = (error) =>
   error instanceof CommandLineError
     ? error.message
-    : error.message.split('\n').map(escapeControlChars).join('\n');
+    : withoutPasswords(error.message).split('\n').map(escapeControlChars).join('\n');
 
 module.exports = { main, textOf };

@@ -162,6 +162,8 @@ it('a password among the Sentinels is ignored with a warning that does not show 
     `sentinelPassword=${PASSWORD}:1,a.test,b.test`,
     `a.test,SENTINEL_PASSWORD=${PASSWORD},b.test:26379`,
     `a.test,password=a,${PASSWORD},b.test:26379`,
+    `a.test,b.test:26379 JAMBONES_API_KEY="${PASSWORD}"`,
+    `a.test,b.test:26379 JWT_SECRET=a;${PASSWORD}`,
     `password=${PASSWORD}:1,a.test:26379,b.test:26379`
   ]) {
     const env = { JAMBONES_REDIS_SENTINELS: list, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster' };
@@ -174,6 +176,7 @@ it('a password among the Sentinels is ignored with a warning that does not show 
   for (const entry of [
     `sentinelPassword=${PASSWORD}`,
     `password=${PASSWORD}`,
+    `pwd=${PASSWORD}`,
     `c.test:1,password=a@${PASSWORD}`,
     { host: `password=${PASSWORD}` }
   ])

@@ -89,7 +89,12 @@ function refuse(problems, { json }) {
  */
 async function run(typed, positionals) {
   if (typed['put-back']) return restorePriorities();
-  if (positionals.length > 0) throw new CommandLineError(`unexpected argument: ${positionals[0]}`, USAGE);
+  // The argument is not repeated, because it may be a password.
+  if (positionals.length > 0)
+    throw new CommandLineError(
+      'unexpected argument: failover takes only options, and the address from variables',
+      USAGE
+    );
 
   const requested = addressOf(typed.to);
   const progress = startProgress();

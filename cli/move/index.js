@@ -58,7 +58,9 @@ async function run(flags, positionals) {
   if (name === 'forget --back') {
     throw new CommandLineError(`Start the old Redis, and the Sentinels discover it: ${PAGE}#the-way-back`);
   }
-  if (!Object.hasOwn(STEPS, name)) throw new CommandLineError(`unknown step: ${name}`, USAGE);
+  // The arguments are not repeated, because one may be a password.
+  if (!Object.hasOwn(STEPS, name))
+    throw new CommandLineError('unknown step, or an argument that the step does not take', USAGE);
 
   const deployment = new Deployment();
   try {

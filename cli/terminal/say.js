@@ -1,10 +1,11 @@
 'use strict';
 
 const { escapeControlChars } = require('../../lib/escape-control-chars');
+const { withoutPasswords } = require('./hidden-passwords');
 const { paragraph, visibleJson } = require('./text');
 
 /** @param {string} text */
-const write = (text) => process.stdout.write(`${text}\n`);
+const write = (text) => process.stdout.write(`${withoutPasswords(text)}\n`);
 
 /**
  * @param {string} text is wrapped, and may contain untrusted text

@@ -1,6 +1,7 @@
 'use strict';
 
 const { escapeControlChars } = require('../../lib/escape-control-chars');
+const { withoutPasswords } = require('./hidden-passwords');
 
 const WIDTH = 80;
 
@@ -27,7 +28,7 @@ function paragraph(text, head = '', unbroken = undefined) {
   const width = lineWidth();
   const margin = ' '.repeat(head.length);
   // Runs of spaces are collapsed, so that text from a server cannot imitate a separate line.
-  const visible = escapeControlChars(text).replace(/ +/g, ' ');
+  const visible = escapeControlChars(withoutPasswords(text)).replace(/ +/g, ' ');
   const [first = '', ...words] =
     visible.match(new RegExp(`(?:${unbroken?.source ?? '\\S'})\\S*|\\S+`, 'g')) ?? [];
   const lines = [head + first];

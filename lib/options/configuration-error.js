@@ -2,6 +2,7 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
+const { containsPassword, settingIn } = require('./find-password');
 
 /**
  * An option or variable is invalid. It is thrown when a client is created, so that an app stops at startup
@@ -52,18 +53,11 @@ const PATH =
  * @returns {string} the path if its folder exists or it looks like a path, otherwise ***
  */
 function maskedPath(file) {
+  if (containsPassword(file)) return '***';
   const folder = path.dirname(file);
   const isKnown = !['/', '.'].includes(folder) && fs.existsSync(folder);
   return !looksLikeKeyMaterial(file) && (isKnown || PATH.test(file)) ? file : '***';
 }
-
-/**
- * Finds a setting such as `password=` or `sentinelPassword=`, except in the query of a URL. Azure's connection strings
- * have one: `host:6380,password=...,ssl=True`. The prefix is bounded, so that a long value takes linear time.
- * @param {string} value
- * @returns {boolean}
- */
-const hasPasswordSetting = (value) => /(?<![?&]\w{0,32})password\s*=/i.test(value);
 
 /**
  * Makes a value safe for an error message. It may be a URL with a password, so everything before the last `@`
@@ -72,9 +66,23 @@ const hasPasswordSetting = (value) => /(?<![?&]\w{0,32})password\s*=/i.test(valu
  * @returns {string}
  */
 function masked(value) {
-  if (looksLikeKeyMaterial(value) || /password\s*=/i.test(value)) return '***';
+  if (looksLikeKeyMaterial(value) || settingIn(value)) return '***';
   const at = value.lastIndexOf('@');
   return at < 0 ? value.replace(/:\/\/(?![\w.-]*(?::\d+)?$).*/s, '://***') : `***${value.slice(at)}`;
 }
 
-module.exports = { ConfigurationError, hasPasswordSetting, looksLikeKeyMaterial, masked, maskedPath };
+/**
+ * Throws for a value that connection errors would quote together with its password.
+ * @param {string} setting the variable or the option
+ * @param {unknown} value
+ * @param {string} expected
+ */
+function refusePassword(setting, value, expected) {
+  if (!containsPassword(value)) return;
+  throw new ConfigurationError(
+    setting,
+    `contains a password. Expected only ${expected}. In an env file, put each variable on its own line.`
+  );
+}
+
+module.exports = { ConfigurationError, looksLikeKeyMaterial, masked, maskedPath, refusePassword };

@@ -1,5 +1,6 @@
 'use strict';
 
+const { existsSync } = require('node:fs');
 const { ConfigurationError } = require('./configuration-error');
 const { isEmptyValue } = require('./empty-values');
 const { copyOptions } = require('./inherited');
@@ -9,6 +10,8 @@ const PLAIN_SCHEMES = ['redis:', 'valkey:'];
 const TLS_SCHEMES = ['rediss:', 'valkeys:'];
 /** Matches the scheme before the path of a socket. Only `unix://` may be followed by a relative path. */
 const SOCKET_SCHEME = /^unix:\/\/|^(?:redis\+)?(?:unix|socket):(?:\/\/)?(?=\/[^/])/;
+/** Matches `user:password@` and `password@/` in place of a relative path. */
+const SOCKET_CREDENTIALS = /^[^/:?]*:.*@|^[^/:?]+@\//s;
 
 /**
  * As a URL, `host:6380,password=a@b` would have the end of its password as the host.
@@ -85,6 +88,12 @@ function fromString(given) {
 /** @param {string} text `/path[?option=value]` */
 function fromSocketPath(text) {
   const [path, query] = text.split('?', 2);
+  if (SOCKET_CREDENTIALS.test(text) && !existsSync(path)) {
+    throw new ConfigurationError(
+      'the address',
+      'has credentials before the path of a socket; pass them in the options username and password'
+    );
+  }
   return { ...Object.fromEntries(new URLSearchParams(query)), path };
 }
 

@@ -1,10 +1,13 @@
 'use strict';
 
+const { existsSync } = require('node:fs');
+const { basename, dirname } = require('node:path');
 const { checkOptions, isUnset } = require('./check-options');
-const { hasPasswordSetting } = require('./configuration-error');
+const { refusePassword } = require('./configuration-error');
 const { isAzureString, parseArguments } = require('./connection-string');
 const { SOCKET_TIMEOUT, WAITS_FOR_ANSWER } = require('./deadlines');
 const { withoutEmptyValues } = require('./empty-values');
+const { containsPassword, hasPasswordSetting } = require('./find-password');
 const { addImplicitDefaults } = require('./implicit-defaults');
 const { readOrIgnore, warnOnce } = require('./lenient-option');
 const { defaultStrategy, isDefaultStrategy } = require('./retry-strategy');
@@ -128,6 +131,13 @@ function readAddress(options) {
   ) => (isUsed ? how(option, options[option]) : (readOrIgnore(options, option, how) ?? DEFAULTS[option]));
   options.host = read('host', readHost);
   options.port = read('port', (name, value) => readRange(name, value, 1, 65_535));
+  if (!options.sentinels && containsPassword(options.path)) checkSocketPath(options.path);
+}
+
+/** @param {string} path seems to contain a password, but the name of an existing file or folder is none */
+function checkSocketPath(path) {
+  if (existsSync(path)) return;
+  refusePassword('option path', existsSync(dirname(path)) ? basename(path) : path, 'the path of a socket');
 }
 
 /**
@@ -202,8 +212,8 @@ function readChoices(options) {
 
 /** @param {any} sentinel an entry of the option `sentinels` */
 function isPasswordEntry(sentinel) {
-  const host = sentinel?.host ?? sentinel;
-  return typeof host === 'string' && (host.includes('@') ? isAzureString(host) : hasPasswordSetting(host));
+  if (typeof sentinel !== 'string') return containsPassword(sentinel?.host);
+  return sentinel.includes('@') ? isAzureString(sentinel) : hasPasswordSetting(sentinel);
 }
 
 /**
@@ -222,6 +232,7 @@ function readSentinels({ sentinels, name }) {
       'with sentinels the master name is required (`sentinel monitor NAME ...`)'
     );
   }
+  refusePassword('option name', name, 'the master name');
 
   return sentinels.flatMap((sentinel, i) => {
     // ioredis passes over such an entry, and connects through the others.

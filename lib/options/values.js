@@ -3,7 +3,8 @@
 // Each function reads one kind of value. Like ioredis, they accept other types if the meaning is clear.
 
 const { domainToASCII } = require('node:url');
-const { ConfigurationError, hasPasswordSetting, masked } = require('./configuration-error');
+const { ConfigurationError, masked } = require('./configuration-error');
+const { settingIn } = require('./find-password');
 
 /** These words mean false in URLs and variables. */
 const FALSE_WORDS = new Set('0 false f no n off none null nil undefined disabled disable never'.split(' '));
@@ -128,8 +129,7 @@ function readLimit(option, value) {
 function readHost(option, value) {
   const text = typeof value === 'string' ? value.trim() : '';
   if (text === '') throw invalidOption(option, value, 'a host name or an IP address is expected');
-  if (hasPasswordSetting(text))
-    throw invalidOption(option, text, 'a host name without a password is expected');
+  if (settingIn(text)) throw invalidOption(option, text, 'a host name without a password is expected');
   // The value is not quoted, because it may be part of a URL with a password.
   if (/[@\s]/.test(text)) {
     throw new ConfigurationError(

@@ -1,7 +1,7 @@
 'use strict';
 
 const { checkOptions, checkTlsFiles } = require('../../options/check-options');
-const { ConfigurationError, masked } = require('../../options/configuration-error');
+const { ConfigurationError, masked, refusePassword } = require('../../options/configuration-error');
 const { TLS } = require('../../options/tls-table');
 const { readPemFile } = require('../../options/pem-file');
 const { text } = require('./login');
@@ -157,6 +157,11 @@ function nativeTls(option, given) {
   }
 
   const rejectUnauthorized = verifiesCertificates(given);
+  const asksIdentity = rejectUnauthorized && !isBuiltInCheck(identityCheckOf(tls));
+  // Only the built-in check is sure to fail with such a name.
+  if (rejectUnauthorized && !asksIdentity)
+    refusePassword(`option ${option}.servername`, tls.servername, 'a host name');
+
   const files = tls.files ?? {};
   const ca = contentOf(option, tls, 'ca');
   const cert = contentOf(option, tls, 'cert');
@@ -169,7 +174,7 @@ function nativeTls(option, given) {
     keyFile: text(`${option}.files.key`, files.key ?? undefined),
     serverName: text(`${option}.servername`, tls.servername || undefined),
     rejectUnauthorized,
-    asksIdentity: rejectUnauthorized && !isBuiltInCheck(identityCheckOf(tls)),
+    asksIdentity,
     securityLevel: securityLevel(),
     ...allowedAlgorithms(),
     ...versions(option, tls)
@@ -181,7 +186,7 @@ function nativeTls(option, given) {
  * @param {any} options
  * @returns {{host: string, port: number}}
  */
-function addressOf({ host, port, tls, sentinels }) {
+function addressOf({ host, port, path, tls, sentinels }) {
   const address = { host: tls?.host ?? host, port: tls?.port ?? port };
   if (sentinels && (tls?.host || tls?.port)) {
     throw new ConfigurationError(
@@ -189,6 +194,7 @@ function addressOf({ host, port, tls, sentinels }) {
       'is not supported with sentinels, which provide the host'
     );
   }
+  if (path === undefined) refusePassword('option tls.host', tls?.host, 'a host name');
   return { host: address.host, port: Number(address.port) };
 }
 

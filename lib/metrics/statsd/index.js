@@ -4,6 +4,7 @@
 
 const { clearInterval, setInterval } = require('../../clock');
 const { cleanValue, readFlag } = require('../../options/environment/read');
+const { containsPassword } = require('../../options/find-password');
 const { isReported } = require('../registry');
 const { statsOf } = require('../stats');
 const { lineOf, tagsOf } = require('./lines');
@@ -12,6 +13,8 @@ const { TRANSPORTS } = require('./transport');
 const { coreOf } = require('../../client/handle');
 
 const REPORT_INTERVAL_MS = 10_000;
+/** Replaces a part of the collector's address that contains a password, because errors quote the address. */
+const HIDDEN = '***';
 
 /** @typedef {import('./lines').Sample} Sample */
 
@@ -40,10 +43,11 @@ const sanitizeTag = (tag) => tag.trim().replace(/[|\s]/g, '_');
  */
 function readSettings(env) {
   const read = (/** @type {string} */ name) => cleanValue(env[name] ?? '');
+  const readMasked = (/** @type {string} */ name) => (containsPassword(read(name)) ? HIDDEN : read(name));
   return {
-    host: read('STATS_HOST') || '127.0.0.1',
-    port: read('STATS_PORT') || '8125',
-    protocol: read('STATS_PROTOCOL').toLowerCase() || 'udp',
+    host: readMasked('STATS_HOST') || '127.0.0.1',
+    port: readMasked('STATS_PORT') || '8125',
+    protocol: readMasked('STATS_PROTOCOL').toLowerCase() || 'udp',
     prefix: read('STATS_PREFIX'),
     tags: read('STATS_TAGS').split(',').map(sanitizeTag).filter(Boolean)
   };
@@ -53,7 +57,8 @@ function readSettings(env) {
  * @param {Settings} settings
  * @returns {string | undefined} a description of the invalid setting
  */
-function settingsError({ port, protocol }) {
+function settingsError({ host, port, protocol }) {
+  if (host === HIDDEN) return 'STATS_HOST contains a password';
   if (!Object.hasOwn(TRANSPORTS, protocol)) return 'STATS_PROTOCOL must be udp or tcp';
   return /^\d+$/.test(port) && Number(port) > 0 && Number(port) < 65536
     ? undefined

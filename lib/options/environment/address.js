@@ -1,7 +1,8 @@
 'use strict';
 
 const { isIPv6 } = require('node:net');
-const { ConfigurationError, hasPasswordSetting, looksLikeKeyMaterial } = require('../configuration-error');
+const { ConfigurationError, looksLikeKeyMaterial, refusePassword } = require('../configuration-error');
+const { hasPasswordSetting } = require('../find-password');
 const { quoteMasked } = require('./read');
 
 /** @typedef {{host: string, port?: number}} Address */
@@ -68,6 +69,7 @@ function parseAddress(variable, value) {
     );
   }
   const { host, port } = address;
+  refusePassword(variable, host, 'a host name or an IP address');
   if (port === undefined) return { host };
   return { host, port: parsePort(variable, port, { within: value, meaning: 'that Redis listens on' }) };
 }

@@ -3,6 +3,8 @@
 // Reads environment variables, and tolerates what editors, env files and compose files add to their values.
 
 const { ConfigurationError, masked } = require('../configuration-error');
+const { containsPassword } = require('../find-password');
+const { warnOnce } = require('../lenient-option');
 const { readBoolean } = require('../values');
 
 /** @typedef {Record<string, string | undefined>} Environment */
@@ -34,7 +36,8 @@ function cleanValue(raw) {
     .replace(INVISIBLE, '')
     .replace(/\\(["'])/g, '$1')
     .trim()
-    .replace(ASSIGNMENT, '');
+    // Without the name of its variable, a misplaced password could no longer be recognized.
+    .replace(ASSIGNMENT, (name, _, all) => (name !== all && containsPassword(name) ? name : ''));
   const closing = Object.hasOwn(QUOTES, text[0] ?? '') ? [...QUOTES[text[0]]] : [];
   const ends = closing.map((mark) => text.indexOf(mark, 1)).filter((end) => end > 0);
   const end = Math.min(...ends);
@@ -96,6 +99,20 @@ function word(env, variable) {
     variable,
     `is the word "${value}", which pm2 and templates write for a value that is missing or not a string. Set the value, or unset the variable.`
   );
+}
+
+/**
+ * Reads a name that errors or metrics show, and that an app can start without.
+ * @param {Environment} env
+ * @param {string} variable
+ * @param {typeof text} read
+ * @returns {string | undefined}
+ */
+function optionalName(env, variable, read) {
+  const value = read(env, variable);
+  if (!containsPassword(value)) return value;
+  warnOnce(`${variable} contains a password, and is ignored`, 'REDIS_OPTION_IGNORED');
+  return undefined;
 }
 
 /**
@@ -170,6 +187,7 @@ module.exports = {
   cleanValue,
   readFlag,
   omitUndefined,
+  optionalName,
   readSeconds,
   readStrictFlag,
   quoteMasked,

@@ -1,7 +1,8 @@
 'use strict';
 
 const { isIPv6 } = require('node:net');
-const { ConfigurationError, hasPasswordSetting, looksLikeKeyMaterial } = require('../configuration-error');
+const { ConfigurationError, looksLikeKeyMaterial, refusePassword } = require('../configuration-error');
+const { containsPassword, hasPasswordSetting } = require('../find-password');
 const { warnOnce } = require('../lenient-option');
 const { BARE_IPV6, parsePort, splitAddress } = require('./address');
 const { readPassword } = require('./password');
@@ -90,6 +91,16 @@ function entriesBesidePassword(list) {
 }
 
 /**
+ * @param {{ host: string }} sentinel
+ * @returns {boolean} false, after a warning, for an entry such as `host?password=...`
+ */
+function isUsable({ host }) {
+  if (!containsPassword(host)) return true;
+  warnOnce(`${SENTINELS} has a password in place of a host; that entry is ignored`, 'REDIS_OPTION_IGNORED');
+  return false;
+}
+
+/**
  * @param {string} raw
  * @returns {{ host: string, port: number }[]}
  */
@@ -102,7 +113,9 @@ function parseSentinels(raw) {
   // Pieces of a key or a certificate may look like host names.
   if (list.includes('-----') || entries.some(looksLikeKeyMaterial))
     throwInvalidEntry('***', LIST_FORMAT_ADVICE);
-  if (entries.length) return entries.map(parseSentinel);
+
+  const sentinels = entries.map(parseSentinel).filter(isUsable);
+  if (sentinels.length) return sentinels;
   throw new ConfigurationError(
     SENTINELS,
     `is ${quoteMasked(raw)} and contains no Sentinel address. Expected host[:port], separated by commas. ` +
@@ -124,6 +137,7 @@ function sentinelOptions(env, list) {
         'Set it to the name in their "sentinel monitor <name> ..." line, or unset the list of Sentinels.'
     );
   }
+  refusePassword(MASTER_NAME, name, 'the master name');
 
   return omitUndefined({
     sentinels,

@@ -3,7 +3,7 @@
 const { ConfigurationError, looksLikeKeyMaterial, maskedPath } = require('../configuration-error');
 const { fileAccess } = require('../file-access');
 const { readPemFile } = require('../pem-file');
-const { readFlag, omitUndefined, quoteMasked, text, word } = require('./read');
+const { readFlag, omitUndefined, optionalName, quoteMasked, text, word } = require('./read');
 
 const SWITCH = 'ENABLE_JAMBONES_REDIS_TLS';
 const SENTINEL_SWITCH = 'JAMBONES_REDIS_SENTINEL_TLS';
@@ -85,7 +85,7 @@ function readCertificates(env) {
     cert: readPem(CERT_FILE, cert, CERTIFICATE),
     // The paths let the addon load renewed certificates.
     files: fileAccess.isDirect && Object.keys(files).length > 0 ? files : undefined,
-    servername: word(env, SERVER_NAME)
+    servername: optionalName(env, SERVER_NAME, word)
   });
 }
 

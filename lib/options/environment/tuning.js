@@ -3,7 +3,7 @@
 const { ConfigurationError } = require('../configuration-error');
 const { ACCEPTED, SUPPORTED } = require('../table');
 const { splitAddress } = require('./address');
-const { cleanValue, omitUndefined, quoteMasked, text } = require('./read');
+const { cleanValue, omitUndefined, optionalName, quoteMasked, text } = require('./read');
 
 const NAT_MAP = SUPPORTED.natMap.variable;
 
@@ -25,7 +25,7 @@ const tuningOptions = (env) =>
     ...Object.fromEntries(
       Object.entries(TUNING).map(([variable, option]) => [option, text(env, variable)?.toLowerCase()])
     ),
-    connectionName: text(env, SUPPORTED.connectionName.variable),
+    connectionName: optionalName(env, SUPPORTED.connectionName.variable, text),
     natMap: natMap(env)
   });
 
