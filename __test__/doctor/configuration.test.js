@@ -65,7 +65,7 @@ describe("doctor's reading of the configuration", () => {
   it('reports missing variables and a file with invalid contents', () => {
     const tls = (variable, file) => problemsOf({ ENABLE_JAMBONES_REDIS_TLS: '1', [variable]: file });
     assert.deepEqual(problemsOf({ JAMBONES_REDIS_SENTINELS: 'a' }), ['JAMBONES_REDIS_SENTINEL_MASTER_NAME']);
-    assert.deepEqual(tls('JAMBONES_REDIS_TLS_KEY_FILE', '/k'), ['JAMBONES_REDIS_TLS_CERT_FILE']);
+    assert.deepEqual(tls('JAMBONES_REDIS_TLS_KEY_FILE', '/k'), ['JAMBONES_REDIS_TLS_KEY_FILE']);
     const file = path.join(temporaryFolder('configuration-'), 'ca.pem');
     fs.writeFileSync(file, '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n');
     assert.deepEqual(tls('JAMBONES_REDIS_TLS_CA_FILE', file), ['JAMBONES_REDIS_TLS_CA_FILE']);

@@ -104,14 +104,16 @@ describe('TLS', () => {
     'is "yes", but ENABLE_JAMBONES_REDIS_TLS is off. Expected 0, false, no, off or no value: ' +
       'this variable only turns TLS off for the Sentinels. Set ENABLE_JAMBONES_REDIS_TLS=1 for TLS.'
   );
-  const pair = (present, absent, shown) =>
-    refuses(
-      `${present} alone`,
-      { ...ON, [present]: shown },
-      absent,
-      `is not set, but ${present} is ("${shown}"). Expected both or neither: a client certificate needs its key. ` +
-        'Set it too, or unset the other.'
-    );
+  const pair = (present, absent, file) =>
+    it(`${present} alone is ignored with a warning`, (t) => {
+      const warn = t.mock.method(process, 'emitWarning', () => {});
+      const { tls, sentinelTLS } = options({ ...SENTINEL_MODE, ...ON, [present]: file });
+      assert.deepEqual([tls, sentinelTLS], [{}, {}]);
+      assert.deepEqual(
+        warn.mock.calls.map((call) => call.arguments[0]),
+        [`${present} has no effect without ${absent}, and is ignored`]
+      );
+    });
   pair('JAMBONES_REDIS_TLS_KEY_FILE', 'JAMBONES_REDIS_TLS_CERT_FILE', key);
   pair('JAMBONES_REDIS_TLS_CERT_FILE', 'JAMBONES_REDIS_TLS_KEY_FILE', cert);
 

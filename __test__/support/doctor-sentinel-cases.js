@@ -15,6 +15,10 @@ const SENTINEL_CASES = {
     (f) => Object.assign(f.configuration, { tls: false }),
     ['tls-switched-off', 'warning', /plain text.*ENABLE_JAMBONES_REDIS_TLS=1/s]
   ],
+  'a client certificate has no key': [
+    (f) => Object.assign(f.configuration, { unpaired: 'JAMBONES_REDIS_TLS_CERT_FILE' }),
+    ['tls-pair-incomplete', 'warning', /CERT_FILE has no effect without JAMBONES_REDIS_TLS_KEY_FILE/]
+  ],
   'a Sentinel expects TLS, but TLS is off for Sentinels': [
     (f) => {
       Object.assign(f.sentinels[1], { reach: down('ECONNRESET'), names: undefined });

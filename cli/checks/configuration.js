@@ -1,6 +1,7 @@
 'use strict';
 
 const { describeUnknownVariable } = require('../../lib/helpers/diagnostics/variables');
+const { describeUnpaired } = require('../../lib/options/environment/tls');
 const { toText } = require('../shared/address');
 const { appFailure, ok, warning } = require('./finding');
 const { counted } = require('../terminal/text');
@@ -115,6 +116,22 @@ function checkTlsSwitch({ tls, tlsFiles }) {
 }
 
 /**
+ * @param {ConfigurationFacts} facts
+ * @returns {Finding[]}
+ */
+function checkTlsPair({ unpaired }) {
+  if (!unpaired) return [];
+  return [
+    warning(
+      'tls-pair-incomplete',
+      describeUnpaired(unpaired),
+      `If the server requires a client certificate, set both variables. Otherwise, remove ${unpaired}. ` +
+        'A certificate that the client should trust belongs in JAMBONES_REDIS_TLS_CA_FILE.'
+    )
+  ];
+}
+
+/**
  * @param {import('../facts/types').Facts} facts
  * @returns {Finding[]}
  */
@@ -136,7 +153,8 @@ function checkConfiguration({ configuration: facts, client }) {
     ...understood,
     ...checkAppsUser(facts),
     ...checkUnused(facts),
-    ...checkTlsSwitch(facts)
+    ...checkTlsSwitch(facts),
+    ...checkTlsPair(facts)
   ];
 }
 

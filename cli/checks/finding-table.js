@@ -25,6 +25,7 @@ const FINDINGS = {
   'invalid-variable': { topic: 'configuration' },
   'nothing-configured': { topic: 'configuration' },
   'pm2-list-outdated': { topic: 'configuration' },
+  'tls-pair-incomplete': { topic: 'configuration', harm: 'tuning' },
   'tls-switched-off': { topic: 'configuration', harm: 'access' },
   'unhandled-rejections': { topic: 'configuration', kind: 'design' },
   'unknown-variable': { topic: 'configuration' },

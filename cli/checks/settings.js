@@ -35,8 +35,8 @@ function untrustedCaAdvice({ variables, extraCaCerts }) {
 }
 
 /** @param {ConfigurationFacts} configuration */
-const clientCertificateAdvice = ({ variables }) =>
-  variables.JAMBONES_REDIS_TLS_CERT_FILE
+const clientCertificateAdvice = ({ variables, unpaired }) =>
+  variables.JAMBONES_REDIS_TLS_CERT_FILE && !unpaired
     ? 'The server does not accept the client certificate in JAMBONES_REDIS_TLS_CERT_FILE. ' +
       'Use one that was issued by the CA in its tls-ca-cert-file.'
     : 'The server requires a client certificate: set JAMBONES_REDIS_TLS_CERT_FILE and JAMBONES_REDIS_TLS_KEY_FILE.';

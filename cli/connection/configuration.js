@@ -23,7 +23,7 @@ const PLACEHOLDERS = /** @type {Environment} */ ({
   JAMBONES_REDIS_SENTINELS: 'localhost',
   JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster'
 });
-/** Each of these variables is valid only together with the other. */
+/** Each of these variables has an effect only together with the other. */
 const PAIRS = /** @type {Record<string, string>} */ ({ [CERT_FILE]: KEY_FILE, [KEY_FILE]: CERT_FILE });
 
 /**
@@ -146,6 +146,7 @@ function readConfiguration(given) {
     tls: Boolean(readFlag(env, 'ENABLE_JAMBONES_REDIS_TLS')),
     sentinelTls: Boolean(options?.sentinelTLS),
     tlsFiles: Object.keys(set).some((name) => name.startsWith('JAMBONES_REDIS_TLS_')),
+    unpaired: options?.tls && !options.tls.cert ? Object.keys(PAIRS).find((name) => set[name]) : undefined,
     extraCaCerts: Boolean(env.NODE_EXTRA_CA_CERTS),
     password: Boolean(options?.password),
     sentinelPassword: Boolean(options?.sentinelPassword)

@@ -47,6 +47,8 @@ export interface ConfigurationFacts {
   tls: boolean;
   sentinelTls: boolean;
   tlsFiles: boolean;
+  /** The variable of a client certificate or key that is ignored, because the other one is missing. */
+  unpaired?: string;
   /** Whether NODE_EXTRA_CA_CERTS is set. */
   extraCaCerts?: boolean;
   password: boolean;

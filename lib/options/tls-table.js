@@ -6,8 +6,8 @@
 /** The supported options, each with its description in Markdown. */
 const SUPPORTED = {
   ca: 'The certificates of the CAs that the client trusts, in PEM format. The value can also be a list of such certificates. By default, the client uses [the CAs that Node.js trusts](../SECURITY.md#tls).',
-  cert: 'The client certificate and its chain, in PEM format.',
-  key: 'The private key of the client certificate, in PEM format. If the value is a list, the client uses the first key.',
+  cert: 'The client certificate and its chain, in PEM format. Without a key, the client warns and ignores it.',
+  key: 'The private key of the client certificate, in PEM format. If the value is a list, the client uses the first key. Without a certificate, the client warns and ignores the key.',
   passphrase:
     'The passphrase that decrypts `key`. A passphrase is not supported for a key that comes from `files.key`.',
   servername:

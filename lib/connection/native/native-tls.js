@@ -2,6 +2,7 @@
 
 const { checkOptions, checkTlsFiles } = require('../../options/check-options');
 const { ConfigurationError, masked, refusePassword } = require('../../options/configuration-error');
+const { warnOnce } = require('../../options/lenient-option');
 const { TLS } = require('../../options/tls-table');
 const { readPemFile } = require('../../options/pem-file');
 const { text } = require('./login');
@@ -51,12 +52,10 @@ function contentOf(option, { files = {}, ...given }, part) {
 /**
  * @param {string} option
  * @param {any} tls
- * @returns {string | undefined} the decrypted key in PEM
+ * @param {any} first the first entry of the option `key`
+ * @returns {string} the decrypted key in PEM
  */
-function privateKey(option, tls) {
-  const [first] = list(contentOf(option, tls, 'key'));
-  if (first === undefined) return undefined;
-
+function privateKey(option, tls, first) {
   const key = first.pem ?? first;
   const passphrase = first.passphrase || tls.passphrase || undefined;
   const isObject = typeof key === 'object' && typeof key.export === 'function';
@@ -76,6 +75,33 @@ function privateKey(option, tls) {
     // The original message is dropped, because it may contain parts of the key or passphrase.
     throw new ConfigurationError(`option ${option}.key`, 'cannot be decrypted with this passphrase');
   }
+}
+
+/**
+ * Returns the client certificate and its key. As in Node.js, either one alone is ignored: some apps pass the server's
+ * certificate as `cert`.
+ * @param {string} option
+ * @param {any} tls
+ * @returns {{cert?: string, key?: string, certFile?: string, keyFile?: string}}
+ */
+function clientIdentity(option, tls) {
+  const cert = contentOf(option, tls, 'cert');
+  const key = contentOf(option, tls, 'key');
+  if (cert && key) {
+    return {
+      cert: list(cert).map(pem).join('\n'),
+      key: privateKey(option, tls, list(key)[0]),
+      certFile: text(`${option}.files.cert`, tls.files?.cert ?? undefined),
+      keyFile: text(`${option}.files.key`, tls.files?.key ?? undefined)
+    };
+  }
+
+  if (cert || key) {
+    const [present, missing] = cert ? ['cert', 'key'] : ['key', 'cert'];
+    const message = `option ${option}.${present} has no effect without ${option}.${missing}, and is ignored`;
+    warnOnce(message, 'REDIS_OPTION_IGNORED');
+  }
+  return {};
 }
 
 /**
@@ -162,16 +188,11 @@ function nativeTls(option, given) {
   if (rejectUnauthorized && !asksIdentity)
     refusePassword(`option ${option}.servername`, tls.servername, 'a host name');
 
-  const files = tls.files ?? {};
   const ca = contentOf(option, tls, 'ca');
-  const cert = contentOf(option, tls, 'cert');
   return {
     ca: ca === undefined ? undefined : list(ca).map(pem),
-    cert: cert === undefined ? undefined : list(cert).map(pem).join('\n'),
-    key: privateKey(option, tls),
-    caFile: text(`${option}.files.ca`, files.ca ?? undefined),
-    certFile: text(`${option}.files.cert`, files.cert ?? undefined),
-    keyFile: text(`${option}.files.key`, files.key ?? undefined),
+    caFile: text(`${option}.files.ca`, tls.files?.ca ?? undefined),
+    ...clientIdentity(option, tls),
     serverName: text(`${option}.servername`, tls.servername || undefined),
     rejectUnauthorized,
     asksIdentity,

@@ -2,6 +2,7 @@
 
 const { ConfigurationError, looksLikeKeyMaterial, maskedPath } = require('../configuration-error');
 const { fileAccess } = require('../file-access');
+const { warnOnce } = require('../lenient-option');
 const { readPemFile } = require('../pem-file');
 const { readFlag, omitUndefined, optionalName, quoteMasked, text, word } = require('./read');
 
@@ -52,19 +53,9 @@ function readPem(variable, file, { name, mark }) {
   );
 }
 
-/**
- * @param {string} present
- * @param {string} file
- * @param {string} missing
- * @returns {never}
- */
-function throwIncompletePair(present, file, missing) {
-  throw new ConfigurationError(
-    missing,
-    `is not set, but ${present} is ("${maskedPath(file)}"). Expected both or ` +
-      'neither: a client certificate needs its key. Set it too, or unset the other.'
-  );
-}
+/** @param {string} variable the only one that is set, of the certificate's and the key's */
+const describeUnpaired = (variable) =>
+  `${variable} has no effect without ${variable === CERT_FILE ? KEY_FILE : CERT_FILE}, and is ignored`;
 
 /** @param {import('./read').Environment} env */
 function readCertificates(env) {
@@ -75,8 +66,14 @@ function readCertificates(env) {
   // The certificate and the key may be in one file.
   if (cert && !key && fileContains(CERT_FILE, cert, PRIVATE_KEY)) key = cert;
   if (key && !cert && fileContains(KEY_FILE, key, CERTIFICATE)) cert = key;
-  if (cert && !key) throwIncompletePair(CERT_FILE, cert, KEY_FILE);
-  if (key && !cert) throwIncompletePair(KEY_FILE, key, CERT_FILE);
+
+  // As with realtimedb-helpers, half of a pair is ignored, but its file must be a readable PEM file.
+  if (!cert !== !key) {
+    const variable = cert ? CERT_FILE : KEY_FILE;
+    readPem(variable, cert || key, cert ? CERTIFICATE : PRIVATE_KEY);
+    warnOnce(describeUnpaired(variable), 'REDIS_OPTION_IGNORED');
+    cert = key = undefined;
+  }
 
   const files = omitUndefined({ ca, key, cert });
   return omitUndefined({
@@ -125,4 +122,4 @@ function checkSentinelTlsUnset(env) {
   );
 }
 
-module.exports = { CA_FILE, CERT_FILE, KEY_FILE, tlsOptions };
+module.exports = { CA_FILE, CERT_FILE, KEY_FILE, describeUnpaired, tlsOptions };
