@@ -86,7 +86,7 @@ describe('neither an app nor doctor shows a password in', () => {
           JAMBONES_REDIS_SENTINELS: `${sentinel.host}:${sentinel.port}`,
           JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'mymaster'
         }),
-        ...(variable.includes('_TLS_') && {
+        ...(variable.includes('REDIS_TLS') && {
           ENABLE_JAMBONES_REDIS_TLS: '1',
           JAMBONES_REDIS_PORT: String(tlsServer.port),
           JAMBONES_REDIS_TLS_CA_FILE: caFile
@@ -95,8 +95,8 @@ describe('neither an app nor doctor shows a password in', () => {
 
       for (const value of mistakesFor(valid[variable] ?? (variable.endsWith('_FILE') ? __filename : '1'))) {
         const env = { ...valid, [variable]: value };
-        assertHidden(JSON.stringify(readConfiguration(env).facts), value);
         assertHidden(await outputOfApp(t, {}, env), value);
+        assertHidden(JSON.stringify(readConfiguration(env).facts), value);
       }
     });
   }
