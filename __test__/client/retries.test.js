@@ -23,6 +23,11 @@ describe('without a connection', () => {
     assert.equal(await nextEvent(client, 'reconnecting'), 1);
   });
 
+  it('maxRetriesPerRequest also applies as a string', async () => {
+    await place.proxy.setMode('refuse');
+    await assert.rejects(create({ maxRetriesPerRequest: '3' }).get('k'), MaxRetriesPerRequestError);
+  });
+
   it('a retryStrategy that returns no number ends the client', async () => {
     for (const answer of [null, undefined, 'soon']) {
       await place.proxy.setMode('refuse');
