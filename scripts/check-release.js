@@ -24,7 +24,11 @@ async function main() {
   if (!section) throw new Error(`CHANGELOG.md has no section for ${version}`);
   const [heading, ...body] = section.split('\n');
   if (!/\d{4}-\d{2}-\d{2}$/.test(heading.trim()))
-    throw new Error(`the heading "## ${heading}" of CHANGELOG.md does not end with a date`);
+    throw new Error(
+      `the heading "## ${heading}" of CHANGELOG.md does not end with a date: run node scripts/set-version.js ${version}`
+    );
+  const notes = body.join('\n').trim();
+  if (!notes) throw new Error(`the section for ${version} in CHANGELOG.md is empty`);
 
   const [outdated] = pagesWithNotice();
   if (outdated)
@@ -32,7 +36,7 @@ async function main() {
       `${outdated} says that the package is ${NOTICE}: run node scripts/release/announce-npm.js`
     );
 
-  if (values.notes) say(body.join('\n').trim());
+  if (values.notes) say(notes);
 }
 
 main().catch(fail);

@@ -74,30 +74,71 @@ it('the workflow packs tarballs that pass the release checks', async () => {
 });
 
 describe('the steps of a release', () => {
-  const PAGES = ['README.md', 'MIGRATION.md'];
-  const isUnreleased = /^## .*unreleased$/im.test(read('CHANGELOG.md'));
-  const next = isUnreleased ? version.replace(/\d+$/, (patch) => String(Number(patch) + 1)) : version;
-  const check = `node scripts/check-release.js v${next}`;
+  const PAGES = ['README.md', 'MIGRATION.md', 'docs/installation.md'];
+  const next = version.replace(/\d+$/, (patch) => String(Number(patch) + 1));
+  const check = `node scripts/check-release.js v${version}`;
+  const [raise] = /node scripts\/set-version\.js(?= VERSION)/.exec(read('CONTRIBUTING.md'));
+  const changelogIn = (folder) => path.join(folder, 'CHANGELOG.md');
 
   /** @returns {Promise<string>} a copy of the files that the steps read, after all steps that precede the check */
   async function prepared() {
     const folder = temporaryFolder('release-version-');
-    copyProjectFiles(folder, /package.*\.json$|Cargo\.|^\w+\.md$|^scripts\/|^lib\/escape-/);
+    copyProjectFiles(folder, /package.*\.json$|Cargo\.|^(?:docs\/)?\w+\.md$|^scripts\/|^lib\/escape-/);
 
     const [steps] = commandsWith('docs/building.md', 'set-version.js').split('node scripts/check-release.js');
-    await shell(folder, `version=${next}\n${steps}`);
+    await shell(folder, `version=${version}\n${steps}`);
     return folder;
   }
+
+  it('begin with a changelog whose first section has the version of the package', () => {
+    assert.equal(/^## (\S+)/m.exec(read('CHANGELOG.md'))[1], version);
+  });
+
+  it('give the next version its own section, and refuse it without a date or without notes', async () => {
+    const folder = await prepared();
+    const changelog = () => fs.readFileSync(changelogIn(folder), 'utf8');
+    const notes = () => shell(folder, `node scripts/check-release.js v${next} --notes`);
+    const before = changelog();
+
+    await shell(folder, `${raise} ${next}`);
+    assert.equal(changelog(), before.replace(/^## /m, `## ${next}\n\n## `));
+    await assert.rejects(notes(), { stderr: /does not end with a date/ });
+
+    await shell(folder, `${raise} ${next}`);
+    await assert.rejects(notes(), { stderr: /is empty/ });
+
+    const text = '- A change.\n\n### Upgrade steps\n\n1. A step.\n';
+    fs.writeFileSync(changelogIn(folder), changelog().replace(/^## .*\n/m, `$&\n${text}`));
+    assert.equal(await notes(), text);
+  });
+
+  it('keep the date of a section that has one', async () => {
+    const folder = await prepared();
+    const text = `## ${version} - 2020-01-01\n\nNotes.\n`;
+    fs.writeFileSync(changelogIn(folder), text);
+    await shell(folder, `${raise} ${version}`);
+    assert.equal(fs.readFileSync(changelogIn(folder), 'utf8'), text);
+  });
+
+  it('take the notes from a section that is called "Unreleased"', async () => {
+    const folder = await prepared();
+    fs.writeFileSync(changelogIn(folder), '## Unreleased\n\nNotes.\n');
+    const commands = `${raise} ${next}; node scripts/check-release.js v${next} --notes`;
+    assert.equal(await shell(folder, commands), 'Notes.\n');
+  });
 
   it('pass the check, and leave the npm commands on the pages instead of those for a tarball', async () => {
     const folder = await prepared();
     assert.notEqual((await shell(folder, `${check} --notes`)).trim(), '');
 
-    const [readme, migration] = PAGES.map((page) => fs.readFileSync(path.join(folder, page), 'utf8'));
+    const [readme, migration, installation] = PAGES.map((page) =>
+      fs.readFileSync(path.join(folder, page), 'utf8')
+    );
     const [swap, install] = ['npx @jambonz', 'npm install @jambonz'].map((part) =>
       commandsWith('docs/installation.md', part)
     );
     assert.ok(readme.includes(swap) && readme.includes(install) && migration.includes(swap));
+    assert.ok(installation.includes(swap) && installation.includes(install));
     assert.doesNotMatch(readme + migration, /pack:vendor|TARBALL|The build|line of the output/);
     for (const text of [read('README.md'), readme])
       assert.match(text.split('\n').slice(0, 60).join('\n'), /^npm run demo .+\nnpm test /m);

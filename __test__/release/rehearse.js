@@ -95,7 +95,9 @@ async function rehearse(binaries, redis) {
   await runOn(`v${FIRST}`).start(RELEASE, guest);
 
   say(`${SECOND}, the tag, while the registry refuses the workflow`);
-  write(checkout, 'CHANGELOG.md', '# Changelog\n\n## Unreleased\n\nRehearsed.\n');
+  await run(checkout, [process.execPath, 'scripts/set-version.js', SECOND]);
+  const changelog = fs.readFileSync(path.join(checkout, 'CHANGELOG.md'), 'utf8');
+  write(checkout, 'CHANGELOG.md', changelog.replace(`## ${SECOND}\n`, '$&\nRehearsed.\n'));
   await follow('set-version.js', { version: SECOND });
   // Verdaccio knows no trusted publishers.
   await follow('npm trust', { npm_config_dry_run: 'true' });

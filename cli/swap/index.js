@@ -33,7 +33,7 @@ resolves to this package.
   --dry-run      show the changes without writing them
   --undo         restore the range from the last commit, or ${LAST_RANGE}
   --spec SPEC    depend on SPEC instead of ${ALIAS},
-                 e.g. file:../jambonz-redis-native-0.8.100.tgz; with --undo,
+                 e.g. file:../jambonz-redis-native-VERSION.tgz; with --undo,
                  the range to restore
 
 Exit code: 0 success; 1 verification failed, or you declined the changes;

@@ -33,7 +33,8 @@ const REPLACEMENTS = {
     ],
     [/^npx --yes "file:\$TARBALL" swap .*$/m, SWAP],
     [/^npx --yes "file:\$TARBALL"/gm, 'npx @jambonz/redis-native']
-  ]
+  ],
+  'docs/installation.md': [[new RegExp(`${NOTICE_START}.*\n\n`, 'm'), '']]
 };
 
 /** @param {string} page */
