@@ -62,7 +62,8 @@ const ELSEWHERE = [
   commandsWith('docs/installation.md', 'docker run'),
   // The job `alpine` of the nightly workflow.
   'npm run pack:vendor -- --alpine\n',
-  // swap/upgrade.test.js
+  // swap/upgrade.test.js runs these two blocks.
+  commandsWith('docs/installation.md', '--version'),
   commandsWith('docs/recipes.md', 'git checkout'),
   // project/production-servers.test.js runs these two blocks.
   commandsWith('docs/recipes.md', 'auth-pass'),

@@ -26,7 +26,8 @@ const COMMITS = [
   '10ee9b3cc5dbc1f59d2c41f8f6d9455a1f146d37',
   '8281216ee50941cc5989c17bfd0e378a1cb8ac65',
   'e2af1d13f31e263ae0591a8366618771067d2dd3',
-  'a7ee1cb0e1f9f9e4967ce2b13acf144af0dfc7ea'
+  'a7ee1cb0e1f9f9e4967ce2b13acf144af0dfc7ea',
+  '0f2bcede35eb3919a1634caff3f333bb6efb70c7'
 ];
 
 /** Takes the place of a commit, for the code in this folder. It needs no history. */
@@ -53,14 +54,19 @@ const optionsFor = (commit, usual) => ({
 /** @type {Map<string, string>} the folder of each commit that has been unpacked */
 const builds = new Map([[CURRENT, ROOT]]);
 
-function buildOf(commit) {
-  if (builds.has(commit)) return builds.get(commit);
+/** Returns a new folder with these paths of the commit, or with all its files if no path is given. */
+function unpackCommit(commit, ...paths) {
   const build = temporaryFolder('earlier-build-');
   const script = `git cat-file -e ${commit} || git fetch --depth 1 origin ${commit}
-    git archive ${commit} package.json cli lib docs/operations | tar -xf - -C "$BUILD"`;
+    git archive ${commit} ${paths.join(' ')} | tar -xf - -C "$BUILD"`;
   execSync(script, { cwd: ROOT, env: { ...process.env, BUILD: build } });
-  builds.set(commit, build);
   return build;
+}
+
+function buildOf(commit) {
+  if (!builds.has(commit))
+    builds.set(commit, unpackCommit(commit, 'package.json', 'cli', 'lib', 'docs/operations'));
+  return builds.get(commit);
 }
 
 /** Creating the certificates is slow, so folders with the same commit and options get the same files. */
@@ -85,4 +91,4 @@ function writeFolder(commit, folder, options) {
   }
 }
 
-module.exports = { COMMITS, CURRENT, WITHOUT_DELAY, optionsFor, unlessInHistory, writeFolder };
+module.exports = { COMMITS, CURRENT, WITHOUT_DELAY, optionsFor, unlessInHistory, unpackCommit, writeFolder };

@@ -101,6 +101,15 @@ cd deployment
 
       const before = await processIds();
       await site.sh(block('Update the scripts'));
+
+      // These commands must also be harmless for a build that does not need them.
+      for (const commands of blocksOf('upgrading.md', '2. Adjust'))
+        assert.match(await site.sh(commands), /^OK(?: OK)+$/);
+      const saved = (text) =>
+        onEach(`ssh $host cat /etc/jambonz-redis/sentinel/sentinel.conf | grep -c '${text}'`);
+      assert.equal(await saved('failover-timeout mymaster 20000'), '1 1 1');
+      assert.equal(await saved('^user app .*+sentinel|info-cache'), '1 1 1');
+
       assert.deepEqual([await processIds(), await delays()], [before, '1 1 3']);
       await site.sh('./servers.sh restart 10.0.0.12');
       assert.equal(await delays(), '1 1 3');

@@ -12,9 +12,13 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { commandsWith } = require('../consumers/docs');
 const { createProject, onlyRegistry, run, write } = require('../consumers/project');
 const { startRegistry } = require('../consumers/registry');
+const { COMMITS, unlessInHistory, unpackCommit } = require('../setup/earlier-builds');
 const { BIN } = require('../support/run-command');
+const { version } = require('../../package.json');
 
 const HELPERS = '@jambonz/realtimedb-helpers';
+const ADDONS = { [host().abi]: path.join(ROOT, binaryName()) };
+const RELEASED = COMMITS.at(-1);
 const UPGRADE = commandsWith('docs/recipes.md', 'git checkout');
 const [, NEW_TAG] = /^tag=(\S+)/.exec(UPGRADE);
 
@@ -26,16 +30,22 @@ const GIT = {
   GIT_COMMITTER_EMAIL: 'test@example.com'
 };
 
-it('the commands of docs/recipes.md upgrade a swapped app to a new tag, keep the swap, and list the other commits', async (t) => {
+/** Packs this build, and starts a registry that has only realtimedb-helpers. `sh` runs commands that use it. */
+async function prepare(t) {
   const home = temporaryFolder('upgrade-');
-  const tarball = await packVendor({ [host().abi]: path.join(ROOT, binaryName()) }, home);
+  const tarball = await packVendor(ADDONS, home);
   const original = createProject(undefined, { name: HELPERS, version: '0.8.21', private: false });
   await run(original, ['npm', 'pack']);
   const registry = await startRegistry([path.join(original, 'jambonz-realtimedb-helpers-0.8.21.tgz')]);
   t.after(registry.stop);
 
   const env = { ...onlyRegistry(`${registry.url}/`), ...GIT, TMPDIR: home, npm_config_audit: 'false' };
-  const sh = (folder, commands) => run(folder, ['sh', '-ec', commands], env);
+  const sh = (folder, commands, more) => run(folder, ['sh', '-ec', commands], { ...env, ...more });
+  return { home, sh, tarball };
+}
+
+it('the commands of docs/recipes.md upgrade a swapped app to a new tag, keep the swap, and list the other commits', async (t) => {
+  const { home, sh, tarball } = await prepare(t);
   const [upstream, app] = ['upstream', 'app'].map((name) => path.join(home, name));
   const read = (file) => fs.readFileSync(path.join(app, file), 'utf8');
 
@@ -75,4 +85,36 @@ it('the commands of docs/recipes.md upgrade a swapped app to a new tag, keep the
   // A deployment gets this package from the committed files alone.
   await sh(app, 'git clean -dfx; npm ci');
   assert.equal(JSON.parse(read(`node_modules/${HELPERS}/package.json`)).name, '@jambonz/redis-native');
+});
+
+it('an app that the last released build has swapped gets this version, and can still undo the swap', {
+  skip: unlessInHistory(RELEASED)
+}, async (t) => {
+  const { home, sh, tarball } = await prepare(t);
+  const source = unpackCommit(RELEASED);
+  fs.symlinkSync(path.join(ROOT, 'node_modules'), path.join(source, 'node_modules'));
+  // The old build creates no client here, so its own addon need not be compiled.
+  const oldTarball = await require(path.join(source, 'scripts/cross/pack-vendor')).packVendor(ADDONS, home);
+  const { version: oldVersion } = require(path.join(source, 'package.json'));
+  assert.notEqual(version, oldVersion, 'the version must rise after a released commit');
+
+  const app = createProject(undefined, { dependencies: { [HELPERS]: '^0.8.21' } });
+  const read = (file) => fs.readFileSync(path.join(app, file), 'utf8');
+  write(app, '.gitignore', 'node_modules\n');
+  write(app, 'Dockerfile', 'FROM node:24\nCOPY package.json package-lock.json ./\nRUN npm ci\n');
+  await sh(app, 'npm install; git init; git add .; git commit -m original; git tag original');
+
+  const swap =
+    'npx --yes "file:$TARBALL" swap --yes --vendor "$TARBALL"; npm install; git add .; git commit -m swap';
+  const versionBy = async (page) => (await sh(app, commandsWith(page, '--version'))).trim();
+  await sh(app, swap, { TARBALL: oldTarball });
+  assert.equal(await versionBy('docs/installation.md'), oldVersion);
+
+  await sh(app, `${swap}; npm ci; node_modules/.bin/redis-native swap`, { TARBALL: tarball });
+  assert.equal(await versionBy('docs/upgrading.md'), version);
+  assert.deepEqual(fs.readdirSync(path.join(app, 'vendor')), [path.basename(tarball)]);
+
+  await sh(app, commandsWith('MIGRATION.md', '--undo').replace('--undo', '--undo --yes'));
+  assert.equal(JSON.parse(read(`node_modules/${HELPERS}/package.json`)).name, HELPERS);
+  assert.equal(await sh(app, 'git diff original'), '');
 });
