@@ -52,10 +52,12 @@ function contentOf(option, { files = {}, ...given }, part) {
 /**
  * @param {string} option
  * @param {any} tls
- * @param {any} first the first entry of the option `key`
- * @returns {string} the decrypted key in PEM
+ * @returns {string | undefined} the decrypted key in PEM
  */
-function privateKey(option, tls, first) {
+function privateKey(option, tls) {
+  const [first] = list(contentOf(option, tls, 'key'));
+  if (first === undefined) return undefined;
+
   const key = first.pem ?? first;
   const passphrase = first.passphrase || tls.passphrase || undefined;
   const isObject = typeof key === 'object' && typeof key.export === 'function';
@@ -86,11 +88,11 @@ function privateKey(option, tls, first) {
  */
 function clientIdentity(option, tls) {
   const cert = contentOf(option, tls, 'cert');
-  const key = contentOf(option, tls, 'key');
+  const key = privateKey(option, tls);
   if (cert && key) {
     return {
       cert: list(cert).map(pem).join('\n'),
-      key: privateKey(option, tls, list(key)[0]),
+      key,
       certFile: text(`${option}.files.cert`, tls.files?.cert ?? undefined),
       keyFile: text(`${option}.files.key`, tls.files?.key ?? undefined)
     };
