@@ -6,12 +6,11 @@
 const assert = require('node:assert/strict');
 const { after, before, describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { condaServer } = require('../../scripts/servers/conda-forge');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { namedServer } = require('../support/named-server');
 
 describe('on Redis 8.8', async () => {
-  const binary = await condaServer('redis-8.8').catch((error) => error);
-  const skip = binary instanceof Error && `needs Redis 8.8: ${binary.message}`;
+  const { binary, skip } = await namedServer('redis-8.8');
   let server;
   before(async () => {
     if (!skip) server = await startRedis({ binary });

@@ -73,6 +73,7 @@ impl Command {
             Probe::Info => "info",
             Probe::Role => "role",
             Probe::Ping => "ping",
+            Probe::AfterAuth => "client",
         };
         Self { name, step: Step::Probe(probe), bytes: probe.bytes().to_vec().into() }
     }
@@ -125,8 +126,14 @@ impl<'a> Handshake<'a> {
             commands.iter().zip(&replies).find(|(it, _)| it.step == step).map(|(_, reply)| reply)
         };
         connection.set_identity(identity(reply_to(Step::ServerInfo), reply_to(Step::ClientId)));
-        connection
-            .set_needs_whole_seconds(reply_to(Step::ServerInfo).is_some_and(is_before_redis_6));
+
+        let version = reply_to(Step::ServerInfo).and_then(major_version);
+        connection.set_needs_whole_seconds(version.is_some_and(|major| major < 6));
+        // Older servers always reply to AUTH, and some proxies close the connection at CLIENT.
+        if version.is_some_and(|major| major < 7) || reply_to(Step::ClientId).is_none() {
+            connection.deny(Probe::AfterAuth);
+        }
+
         let is_accepted_hello = |(command, reply): (&Command, &Reply)| {
             command.name == "HELLO" && !matches!(reply, Reply::Error(_))
         };
@@ -359,11 +366,9 @@ fn identity(info: Option<&Reply>, client_id: Option<&Reply>) -> Option<Identity>
     Some(Identity { server: run_id(info)?.to_owned(), client_id, product })
 }
 
-/// True if the reply to `INFO server` shows a version before 6.
-fn is_before_redis_6(info: &Reply) -> bool {
-    info.as_text()
-        .and_then(|text| text.split_once("redis_version:")?.1.split_once('.'))
-        .is_some_and(|(major, _)| major.parse::<u32>().is_ok_and(|major| major < 6))
+/// The first number of the version in the reply to `INFO server`.
+fn major_version(info: &Reply) -> Option<u32> {
+    info.as_text()?.split_once("redis_version:")?.1.split_once('.')?.0.parse().ok()
 }
 
 /// True if this error reply to `PING` does not apply to all commands: `PING` is unavailable, the server rejects writes

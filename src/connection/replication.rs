@@ -27,7 +27,7 @@ impl Role {
     }
 }
 
-/// A command that the client sends on its own behalf to learn the state of a node.
+/// A command that the client sends on its own behalf to learn the state of a node or of a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Probe {
     /// `INFO replication` reports all of [`Replication`].
@@ -36,6 +36,8 @@ pub enum Probe {
     Role,
     /// `PING` only shows that the node replies.
     Ping,
+    /// An unknown subcommand, which shows whether the `AUTH` before it got a reply (`src/client/inbox/login.rs`).
+    AfterAuth,
 }
 
 impl Probe {
@@ -45,6 +47,7 @@ impl Probe {
             Self::Info => b"*2\r\n$4\r\ninfo\r\n$11\r\nreplication\r\n",
             Self::Role => b"*1\r\n$4\r\nrole\r\n",
             Self::Ping => b"*1\r\n$4\r\nping\r\n",
+            Self::AfterAuth => b"*2\r\n$6\r\nclient\r\n$23\r\nredis-native:after-auth\r\n",
         }
     }
 }

@@ -94,6 +94,9 @@ impl Flags {
     pub const CHANGES_STATE: Self =
         Self::SELECT.union(Self::SUBSCRIPTION).union(Self::CHANGES_USER);
 
+    /// The flags of an `AUTH` on an open connection.
+    pub const LOGS_IN: Self = Self::RENEWS_LOGIN.union(Self::CHANGES_USER);
+
     /// Converts flags from JavaScript, and ignores unknown bits.
     pub fn from_js(bits: u32) -> Self {
         Self::from_bits_truncate(bits.into())

@@ -260,6 +260,9 @@ impl Dispatcher {
             );
         }
 
+        if let Some(link) = &self.link {
+            probes::add_to_login(&mut request, link.connection());
+        }
         self.queue.submit(request);
     }
 

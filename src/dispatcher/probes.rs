@@ -1,7 +1,7 @@
 //! Sends the probes that show where in the replication stream writes are, and applies their replies.
 
 use super::{Execution, Flags, ProbeReply, Queue, Request};
-use crate::connection::Connection;
+use crate::connection::{Connection, Probe};
 use crate::replication::{OffsetTracker, ProbeNeed, UNKNOWN_OFFSET};
 use crate::time::Millis;
 
@@ -46,6 +46,13 @@ pub fn add_to_writes(
         };
 
         write.probe = tracker.probe_for(connection, need, write.submitted);
+    }
+}
+
+/// Adds the probe that must follow the request if it is an `AUTH`.
+pub fn add_to_login(request: &mut Request, connection: &Connection) {
+    if request.flags.intersects(Flags::LOGS_IN) {
+        request.probe = connection.allowed(&[Probe::AfterAuth]);
     }
 }
 

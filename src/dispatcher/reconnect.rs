@@ -5,7 +5,7 @@ use super::decision::{AfterLoss, EarlierReply, Executed, Interrupted, MAX_ATTEMP
 use super::first_replicas::NodeChange;
 use super::{
     Directive, Dispatcher, Execution, Failure, Flags, Link, OversizedReplySearch, RefusedRequests,
-    Request, Retired,
+    Request, Retired, probes,
 };
 use crate::connection::{Connection, Replication};
 use crate::outbox::failure;
@@ -51,6 +51,7 @@ impl Dispatcher {
         self.queue.put_back(replays);
 
         self.drop_login_renewals(tape);
+        self.queue.waiting_after(0).for_each(|it| probes::add_to_login(it, &connection));
         self.node.apply(Directive::Cause(String::new()));
         self.reply_search.take_if(|search| !search.is_at(&connection));
 

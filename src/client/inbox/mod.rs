@@ -2,6 +2,7 @@
 //!
 //! The thread that polls the socket does this. See `tasks.rs`.
 
+mod login;
 mod messages;
 mod push;
 
@@ -107,6 +108,10 @@ impl Inbox {
     fn receive_or_panic(&mut self, client: &Client, connection: &Connection) -> Received {
         let received =
             if client.outbox.is_full() { Received::Part } else { self.read(client, connection) };
+        if matches!(received, Received::End(_)) {
+            self.finish_login();
+        }
+
         // This also applies at the end of the connection: commands with a reply were executed, and must not be retried.
         let delivered = self.deliver(client, connection);
         client.send_signals(connection.generation, &mut self.signals);
@@ -255,9 +260,12 @@ impl Inbox {
     fn finish_reply(&mut self, error: Option<&[u8]>) -> Result<(), ReadError> {
         let Some(current) = &mut self.current else { return Ok(()) };
         let flags = current.expected.flags;
-        let is_wait = flags.contains(Flags::INTERNAL) && flags.contains(Flags::AWAITS_REPLICAS);
 
-        if current.missing == 0 {
+        if current.awaits_login_probe() {
+            // The error of this probe says nothing about the node, so it is dropped.
+            self.tape.rewind(current.reply);
+            self.is_probe_apart = false;
+        } else if current.missing == 0 {
             // The request has all its own replies, so this one belongs to its probe.
             let start = current.reply;
             let replication = Replication::parse(&self.take_reply(start));
@@ -272,19 +280,31 @@ impl Inbox {
                 Some(text) if flags.contains(Flags::INTERNAL | Flags::SELECT) => {
                     return Err(ReadError::Database(String::from_utf8_lossy(text).into_owned()));
                 }
+                Some(text) if current.lacks_login_reply(text) => {
+                    current.supply_login_reply(&mut self.tape)?;
+                }
                 Some(text) => current.status.note_error(&current.expected, current.missing, text),
                 None => {}
             }
             current.status.is_error = error.is_some();
             current.missing -= 1;
             if current.missing > 0 || current.expected.is_probed {
+                current.reply = self.tape.mark();
                 return Ok(());
             }
         }
 
-        let Some(Current { start, reply, status, .. }) = self.current.take() else {
-            return Ok(());
+        self.finish_request();
+        Ok(())
+    }
+
+    /// Completes the current request, which has all its replies.
+    fn finish_request(&mut self) {
+        let Some(Current { expected, start, reply, status, .. }) = self.current.take() else {
+            return;
         };
+        let flags = expected.flags;
+        let is_wait = flags.contains(Flags::INTERNAL) && flags.contains(Flags::AWAITS_REPLICAS);
 
         self.used |= !flags.contains(Flags::INTERNAL);
         let has_failed = status.is_error || status.is_conflict;
@@ -315,7 +335,6 @@ impl Inbox {
         self.completed.starts.push(start);
         self.completed.notes.extend(note.map(|note| (self.completed.count, note)));
         self.completed.count += 1;
-        Ok(())
     }
 
     /// Removes the reply that begins at `start` from the tape, because it is not meant for JavaScript.

@@ -148,6 +148,9 @@ fn a_request_that_takes_effect_rejects_the_refused_ones_before_it() {
         for reply in [REFUSED, ":0\r\n", ":1\r\n"] {
             harness.reply(reply);
         }
+        if later == auth {
+            harness.reply("-ERR unknown subcommand\r\n");
+        }
         harness.tick(1_000);
         assert_eq!(harness.settled(), format!("set k v = NOREPLICAS; get k = 0; {} = 1", later.0));
         assert_eq!(harness.sent(), "");

@@ -356,6 +356,33 @@ fn a_renewal_of_the_login_is_not_sent_on_the_next_connection() {
 }
 
 #[test]
+fn a_login_gets_one_reply_even_if_the_server_omits_it() {
+    for (reply, result) in [("+OK\r\n", "OK"), ("-ERR no\r\n", "ERR"), ("", "WRONGPASS")] {
+        let mut harness = Harness::unconnected(|_| {});
+        harness.submit(&[("auth other", READ | Flags::CHANGES_USER)]);
+        harness.connect(0, "process", "role:master");
+        harness.submit(&[("auth token", READ | Flags::RENEWS_LOGIN), ("get k", READ)]);
+        assert_eq!(harness.sent().matches("; client redis-native:").count(), 2);
+
+        let login = format!("{reply}-ERR unknown subcommand 'redis-native:after-auth'\r\n");
+        harness.reply(&login);
+        login.chars().for_each(|byte| harness.reply(&byte.to_string()));
+        harness.reply(":1\r\n");
+        let expected = format!("auth other = {result}; auth token = {result}; get k = 1");
+        assert_eq!(harness.settled(), expected);
+    }
+}
+
+#[test]
+fn a_login_keeps_its_reply_if_the_server_closes_the_connection() {
+    let mut harness = Harness::standalone();
+    harness.submit(&[("auth other", READ | Flags::CHANGES_USER)]);
+    harness.reply("-ERR too many logins\r\n");
+    harness.close_by_server();
+    assert_eq!(harness.settled(), "auth other = ERR");
+}
+
+#[test]
 fn no_reply_is_expected_on_a_replaced_connection() {
     let mut harness = Harness::standalone();
     harness.submit(&[("get k", READ)]);
