@@ -27,6 +27,13 @@ const namesOf = (channels) => channels.map(({ name }) => name);
 
 const ignore = () => undefined;
 
+/**
+ * Redis 8.8 also rejects subscriptions while its memory is full, but accepts them again later.
+ * @param {any} error
+ * @returns {boolean} whether the server has rejected the command, and would reject a retry too
+ */
+const isPermanent = (error) => error instanceof ReplyError && error.code !== 'OOM';
+
 /** Owns the subscriptions of a client. They are sent again on each new connection, and after an unknown outcome. */
 class Subscriber {
   #options;
@@ -168,7 +175,7 @@ class Subscriber {
       // Only the server can refuse to end a subscription. Otherwise an outage would bring the channel back.
       const isKept = !subscribes || mayRemain;
       // An error reply does not say which of several repeated channels it is about.
-      const counts = error instanceof ReplyError ? !caller && channels.length > 1 : isKept;
+      const counts = isPermanent(error) ? !caller && channels.length > 1 : isKept;
       settle(counts ? 'unknown' : 'no effect');
       if (!counts && !subscribes && losses !== this.#losses) this.#recheck(group, channels);
     });
@@ -247,7 +254,7 @@ class Subscriber {
       await this.#send(group, subscribes, current);
       return current.map(ignore);
     } catch (/** @type {any} */ error) {
-      if (!(error instanceof ReplyError)) return current.map(() => error);
+      if (!isPermanent(error)) return current.map(() => error);
       // One forbidden channel fails the whole command, so the channels are tried one by one.
       if (current.length > 1)
         return (await Promise.all(current.map((one) => this.#resend(group, subscribes, [one])))).flat();
@@ -321,8 +328,7 @@ class Subscriber {
 
     const errors = (await Promise.all(sent)).flat();
     for (const error of new Set(errors))
-      if (error && error.code !== 'ERR_REDIS_CLOSED' && !(error instanceof ReplyError))
-        this.#events.emitError(error);
+      if (error && error.code !== 'ERR_REDIS_CLOSED' && !isPermanent(error)) this.#events.emitError(error);
     const restored = errors.filter((error) => error === undefined).length;
 
     // If this connection is lost too, the next one reports the whole gap.
