@@ -151,16 +151,26 @@ impl Client {
             return;
         }
         self.update_and_flush(|dispatcher| {
-            // A connection with subscriptions cannot use ROLE.
-            let probes = [Probe::Role, Probe::Info, Probe::Ping];
-            let probes = if self.is_subscribed(dispatcher) { &probes[2..] } else { &probes };
-            if !dispatcher.queue().has_lone_probe()
-                && let Some(probe) =
-                    dispatcher.connection().and_then(|connection| connection.allowed(probes))
-            {
-                dispatcher.submit_internal(Request::probe(probe, now));
+            if !dispatcher.queue().has_lone_probe() {
+                self.queue_probe(dispatcher, now);
             }
         });
+    }
+
+    /// Sends the command of a heartbeat, even if an earlier one has no reply yet.
+    pub fn send_probe(&self) {
+        self.update_and_flush(|dispatcher| self.queue_probe(dispatcher, self.now()));
+    }
+
+    fn queue_probe(&self, dispatcher: &mut Dispatcher, now: Millis) {
+        // A connection with subscriptions cannot use ROLE.
+        let probes = [Probe::Role, Probe::Info, Probe::Ping];
+        let probes = if self.is_subscribed(dispatcher) { &probes[2..] } else { &probes };
+        if let Some(probe) =
+            dispatcher.connection().and_then(|connection| connection.allowed(probes))
+        {
+            dispatcher.submit_internal(Request::probe(probe, now));
+        }
     }
 
     /// False if subscriptions, `MONITOR` or the ACL leave only `PING` for the heartbeats of the current connection.

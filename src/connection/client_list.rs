@@ -18,8 +18,11 @@ pub struct Identity {
 /// What a server reports about a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Activity {
-    /// The server executes a command, keeps it waiting, or has buffered a part of a command or of a reply.
+    /// The server executes a command, keeps it waiting, or has buffered arguments or a part of a reply.
     Busy,
+    /// The server has input that it has not executed, although the connection is not blocked. That is the start of a
+    /// command, or the rest of a batch that Valkey 9 ignores after a pause (valkey-io/valkey#4531).
+    AwaitsInput,
     /// The server has replied to everything that it received, or has closed the connection.
     Idle,
     /// Another server has replied, or the ACL denies `CLIENT`.
@@ -108,14 +111,18 @@ fn fields(line: &str) -> impl Iterator<Item = (&str, &str)> {
     line.split(' ').filter_map(|field| field.split_once('='))
 }
 
+/// Returns an empty string if the line lacks this field.
+fn value_of<'a>(line: &'a str, name: &str) -> &'a str {
+    fields(line).find(|(field, _)| *field == name).map_or("", |(_, value)| value)
+}
+
 /// These commands may be executing while their client is blocked, as may the commands of modules.
 const RUNS_WHILE_BLOCKED: [&str; 7] =
     ["flushall", "flushdb", "wait", "waitaof", "debug", "failover", "shutdown"];
 
 fn is_postponed(list: &str, id: i64) -> bool {
     let Some(line) = line_of(list, id) else { return false };
-    let value =
-        |name| fields(line).find(|(field, _)| *field == name).map_or("", |(_, value)| value);
+    let value = |name| value_of(line, name);
     let command = value("cmd");
     value("flags").contains('b')
         && ["obl", "oll", "omem"].iter().all(|name| value(name) == "0")
@@ -127,12 +134,16 @@ fn is_postponed(list: &str, id: i64) -> bool {
 /// Reads the line of connection `id` in a `CLIENT LIST`.
 fn activity(list: &str, id: i64) -> Activity {
     let Some(line) = line_of(list, id) else { return Activity::Idle };
+    if !matches!(value_of(line, "qbuf"), "" | "0") && !value_of(line, "flags").contains('b') {
+        return Activity::AwaitsInput;
+    }
+
     let busy = fields(line).any(|field| match field {
-        ("flags", flags) => flags.contains('b'),
+        // The connection is blocked, or in a transaction. Valkey's field `multi` does not return to -1 after one.
+        ("flags", flags) => flags.contains(['b', 'x']),
         // Seconds since the connection was last active.
         ("idle", idle) => idle == "0",
-        ("multi", queued) => queued != "-1",
-        ("qbuf" | "argv-mem" | "obl" | "oll" | "omem", bytes) => bytes != "0",
+        ("argv-mem" | "obl" | "oll" | "omem", bytes) => bytes != "0",
         _ => false,
     });
     if busy { Activity::Busy } else { Activity::Idle }
@@ -154,12 +165,12 @@ mod tests {
     #[test]
     fn a_connection_is_busy_while_anything_is_left_to_do_for_it() {
         assert_eq!(activity(IDLE, 7), Activity::Idle);
+        assert_eq!(activity(&IDLE.replace("multi=-1", "multi=0"), 7), Activity::Idle);
         for (nothing, something) in [
             ("flags=N", "flags=b"),
             ("flags=N", "flags=xb"),
             ("idle=3", "idle=0"),
-            ("multi=-1", "multi=2"),
-            (" qbuf=0", " qbuf=16384"),
+            ("flags=N", "flags=x"),
             ("argv-mem=0", "argv-mem=20"),
             ("obl=0", "obl=5"),
             ("oll=0", "oll=1"),
@@ -169,6 +180,13 @@ mod tests {
             assert_eq!(activity(&line, 7), Activity::Busy, "{something}");
             assert_eq!(activity(&format!("txt:{line}"), 7), Activity::Busy, "{something}");
         }
+    }
+
+    #[test]
+    fn a_connection_with_buffered_input_awaits_more_unless_it_is_blocked() {
+        let line = IDLE.replace(" qbuf=0", " qbuf=16384");
+        assert_eq!(activity(&line, 7), Activity::AwaitsInput);
+        assert_eq!(activity(&line.replace("flags=N", "flags=b"), 7), Activity::Busy);
     }
 
     #[test]
