@@ -183,10 +183,11 @@ async function tryCommands(client, options) {
  * @returns {Promise<string[]>}
  */
 async function queueCommands(client) {
-  const commands = everyCommand(`jambonz:doctor:${randomUUID()}`);
-  // The last command is incomplete, which aborts the transaction.
+  const key = `jambonz:doctor:${randomUUID()}`;
+  // The last command has too many arguments, which aborts the transaction. A missing key could crash a Valkey with
+  // I/O threads (valkey-io/valkey#4302).
   const errors = await client
-    .multi([...commands, ['get']])
+    .multi([...everyCommand(key), ['get', key, key]])
     .exec()
     .then(
       () => [],
