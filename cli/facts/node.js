@@ -27,6 +27,12 @@ function replicasIn(info) {
       .map(([, text]) => parseFields(text, ','))
       // An online entry counts for min-replicas-to-write, even without a port.
       .filter((replica) => !isBackup(replica) || replica.state === 'online')
+      // Valkey lists a replica twice once it has opened both channels of a dual-channel synchronization.
+      .filter(
+        (replica, _, all) =>
+          replica.type !== 'rdb-channel' ||
+          !all.some((other) => other.type === 'main-channel' && addressOf(other) === addressOf(replica))
+      )
       .map(({ state, offset, lag, ...place }) => ({
         address: addressOf(place),
         state,
