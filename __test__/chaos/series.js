@@ -8,12 +8,10 @@ const { FAULTS } = require('./faults');
 const { runFleet } = require('./fleet');
 const { APPS, runFault } = require('./run');
 const { addUp } = require('./summary');
+const { slowScript } = require('../support/busy-server');
 const { SAFE, inOrder, nothingLost } = require('./targets');
 
 /** @import { Fault, Outcome, FaultContext } from './types' */
-
-const SLOW_SCRIPT = `local function now() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end
-local start = now() while now() - start < 400 do end`;
 
 /** @param {'delay' | 'refuse'} mode @param {number} ms @returns {(context: FaultContext) => Promise<void>} */
 const line = (mode, ms) => async (context) => {
@@ -27,7 +25,7 @@ const line = (mode, ms) => async (context) => {
 const SMALL = {
   'client-kill': ({ deployment }) => deployment.master.cli('CLIENT', 'KILL', 'TYPE', 'normal'),
   'client-pause': ({ deployment }) => deployment.master.cli('CLIENT', 'PAUSE', 400, 'WRITE'),
-  'slow-script': ({ deployment }) => deployment.master.cli('EVAL', SLOW_SCRIPT, 0),
+  'slow-script': ({ deployment }) => deployment.master.cli('EVAL', slowScript(400), 0),
   latency: line('delay', 3_000),
   refuse: line('refuse', 1_500)
 };

@@ -10,6 +10,7 @@ const net = require('node:net');
 const path = require('node:path');
 const { after, before, beforeEach, describe, it } = require('node:test');
 const { clientFor } = require('../support/fixtures');
+const { slowScript } = require('../support/busy-server');
 const { connectResp } = require('../../scripts/servers/resp-client');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { mockServerFor } = require('../support/mock-server');
@@ -100,11 +101,9 @@ describe('a server that is busy', () => {
   it('replies in order on the same connection after a slow script', async (t) => {
     const { client } = open(t, { suspectAfter: 300 });
     await client.ping();
-    const slow = `local t = redis.call('TIME') local start = t[1] * 1000 + t[2] / 1000
-      repeat t = redis.call('TIME') until t[1] * 1000 + t[2] / 1000 - start > 900 return 'done'`;
     await server.cli('CONFIG', 'SET', 'lua-time-limit', '60000');
     t.after(() => server.cli('CONFIG', 'SET', 'lua-time-limit', '100'));
-    const all = [client.eval(slow, 0), ...Array.from({ length: 50 }, () => client.incr('n'))];
+    const all = [client.eval(slowScript(900), 0), ...Array.from({ length: 50 }, () => client.incr('n'))];
     const [done, ...counts] = await Promise.all(all);
     assert.deepEqual([done, counts], ['done', Array.from({ length: 50 }, (_, i) => i + 1)]);
     assert.equal(client.stats().connections.made, 1);

@@ -10,13 +10,14 @@ const { after, before, beforeEach, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { clientFor } = require('../support/fixtures');
+const { allowDebug } = require('../support/busy-server');
 const { runChild } = require('../support/child');
 const { pollUntil } = require('../support/poll-until');
 const { mockServerFor } = require('../support/mock-server');
 
 let server;
 before(async () => {
-  server = await startRedis({ users: ['modest on >secret ~* &* +@all -client'] });
+  server = await startRedis({ users: ['modest on >secret ~* &* +@all -client'], args: await allowDebug() });
 });
 beforeEach(() => server.cli('FLUSHALL'));
 after(() => server.stop());
@@ -87,11 +88,10 @@ describe('a silent connection', () => {
   });
 
   it('still gets a held write when the process exits', async () => {
-    const busy = "local t = redis.call('time')[1] + 3 while redis.call('time')[1] + 0 < t do end";
     const script = `
       const client = new Redis(options);
       client.ping().then(() => {
-        client.eval(${JSON.stringify(busy)}, 0);
+        client.call('DEBUG', 'SLEEP', 2.5);
         setTimeout(() => client.incr('n'), 100);
         setTimeout(() => process.exit(0), 110);
       });`;

@@ -6,8 +6,8 @@ const assert = require('node:assert/strict');
 const { after, before, it } = require('node:test');
 const Ioredis = require('ioredis');
 const { Redis } = require('../..');
-const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { allowDebug } = require('./busy-server');
 const { expectedFrom } = require('./client-differences');
 const { withoutExtras } = require('./comparable');
 const { ScenarioContext } = require('./scenario-context');
@@ -21,11 +21,8 @@ const LIMIT_MS = 30_000;
 /** @typedef {(client: any, context: ScenarioContext) => any} Scenario */
 /** @typedef {{run: Scenario, differs: string, ours: any}} DifferingScenario */
 
-/** Starts a server that allows DEBUG DIGEST. Servers before Redis 7 allow it by default. */
-async function startInspectable() {
-  const { version } = await findRedis();
-  return startRedis({ args: Number.parseInt(version, 10) >= 7 ? ['enable-debug-command yes'] : [] });
-}
+/** Starts a server that allows DEBUG DIGEST. */
+const startInspectable = async () => startRedis({ args: await allowDebug() });
 
 /** @param {any} outcome */
 async function withinLimit(outcome) {
