@@ -57,24 +57,25 @@ it('each command supports --help and --version, in at most 80 columns', async ()
 
 it('doctor and failover escape control characters in a master name', async (t) => {
   const deployment = await sentinelsFor(t);
-  await deployment.sentinels[0].cli(
-    'SENTINEL',
-    'MONITOR',
-    FORGERY,
-    deployment.master.host,
-    deployment.master.port,
-    2
-  );
+  const { host, port } = deployment.master;
+  const monitor = (name) =>
+    deployment.sentinels[0].cli('SENTINEL', 'MONITOR', name, host, port, 2).then(() => name);
+  const name = await monitor(FORGERY).catch((error) => {
+    // Redis 8.8 refuses the control characters of ASCII, but accepts the others.
+    assert.match(error.message, /must not contain control characters/);
+    return monitor(FORGERY.replace('\u001b[2J', '').replace('\r\n', ''));
+  });
+
   const env = { ...deployment.env, JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'other' };
   const { stdout, stderr } = await runCommand(['doctor'], { env });
   assertHarmless(stdout + stderr);
   assert.ok(inOneLine(stdout).includes('They monitor: '), stdout);
-  assert.match(stdout, /x\\u001b\[2J/);
+  assert.match(stdout, name === FORGERY ? /x\\u001b\[2J/ : /x\\u009b2J/);
 
   const json = await runCommand(['doctor', '--json'], { env });
   assertHarmless(json.stdout);
   const { facts } = JSON.parse(json.stdout);
-  assert.ok(facts.sentinels[0].otherNames.includes(FORGERY), 'JSON keeps the original value');
+  assert.ok(facts.sentinels[0].otherNames.includes(name), 'JSON keeps the original value');
 
   const failover = await runCommand(['failover', '--yes'], { env });
   assert.equal(failover.code, 2);

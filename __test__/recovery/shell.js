@@ -59,7 +59,9 @@ async function paste(host, commands) {
       host.isHung &&= !(action === 'stop' && unit === 'NODE');
     } else {
       const script = (preparation(host) + part).replace(/redis-(?=cli |check-rdb )/g, tools);
-      const { stdout, stderr } = await promisify(execFile)('bash', ['-c', script]).catch((error) => error);
+      // Bash would read the user's .bashrc, because its input is a socket, as under ssh.
+      const args = ['--norc', '-c', script];
+      const { stdout, stderr } = await promisify(execFile)('bash', args).catch((error) => error);
       output += stdout + stderr;
     }
   }
