@@ -36,10 +36,15 @@ jobs:
       fail-fast: false
       matrix:
         node: [20, 22, 24, 26]
+        server: [redis-7.0]
+        include:
+          - { node: 24, server: redis-8.8 }
+          - { node: 24, server: valkey-9.1 }
     uses: ./.github/workflows/test.yml
     with:
       node: ${{ matrix.node }}
       part: client
+      server: ${{ matrix.server }}
 
   cli:
     permissions:

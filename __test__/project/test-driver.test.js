@@ -1,4 +1,4 @@
-// test: client runtime
+// test: client runtime download:servers
 'use strict';
 
 // What `npm test` reports for small test files.
@@ -14,6 +14,7 @@ const testFiles = require('../../scripts/test-runner/files');
 const { describeSlowest } = require('../../scripts/test-runner/results');
 const { longestFirst } = require('../../scripts/test-runner/schedule');
 const { toolSteps } = require('../../scripts/test-runner/steps');
+const { namedServer } = require('../support/named-server');
 
 const { downloadsOf, partOf, testFilesIn } = testFiles;
 
@@ -138,6 +139,23 @@ describe('npm test', () => {
     const { status, stderr } = runDriver('', { flags: ['--musl', '--also', '24'] });
     assert.notEqual(status, 0);
     assert.match(stderr, /--musl cannot be combined with --only or --also/);
+  });
+
+  it('repeats files on Redis 8.8, and the quick ones on Valkey 9.1, with --newer-servers', async (t) => {
+    const skip = (await namedServer('redis-8.8')).skip || (await namedServer('valkey-9.1')).skip;
+    if (skip) return t.skip(skip);
+    const printsServer = (name) => `require('node:test').it('prints its server', async () => {
+      const { flavour, version } = await require('${ROOT}/scripts/servers/redis-binary').findRedis();
+      console.log('${name} file on', flavour, version);
+    });`;
+
+    const quick = fileWith(`// test: quick\n${printsServer('quick')}`);
+    const { status, stdout } = runDriver(printsServer('other'), { flags: [quick, '--newer-servers'] });
+    const repeated = stdout.match(/\w+ file on \w+ \d+\.\d+/g).slice(2);
+    assert.deepEqual(
+      [status, ...repeated.sort()],
+      [0, 'other file on redis 8.8', 'quick file on redis 8.8', 'quick file on valkey 9.1']
+    );
   });
 
   const SKIPS = `

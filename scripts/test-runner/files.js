@@ -42,6 +42,8 @@ const WORDS = [
   'runtime',
   // It is sensitive to delays, so it gets the CPU first.
   'sensitive',
+  // It tests the client, the helpers or a failover against the default server. So `--newer-servers` repeats it.
+  'server',
   // A single test may install servers, make a release build or run a whole program. So it gets a longer timeout.
   'slow'
 ];
@@ -55,16 +57,21 @@ const DOWNLOAD = 'download:';
 const FOLDERS = new Map([
   ['binding', ['runtime']],
   ['chaos', ['sensitive', 'slow']],
-  ['client', ['runtime']],
+  ['client', ['runtime', 'server']],
   ['combinations', ['slow']],
-  ['connection', ['runtime']],
+  ['commands', ['server']],
+  ['connection', ['runtime', 'server']],
   ['consumers', ['cli', 'slow']],
+  ['dispatcher', ['server']],
   ['doctor', ['cli']],
-  ['failover', ['sensitive']],
+  ['failover', ['sensitive', 'server']],
+  ['helpers', ['server']],
   ['leaks', ['runtime', 'slow']],
   ['project', ['cli']],
   ['release', ['cli', 'slow']],
-  ['resp', ['runtime']],
+  ['resp', ['runtime', 'server']],
+  ['sentinel', ['server']],
+  ['session', ['server']],
   ['setup', ['cli', 'slow']],
   ['swap', ['cli', 'slow']],
   ['verdicts', ['cli']]
@@ -118,11 +125,13 @@ function declarationOf(file) {
 const declares = (word) => (file) => declarationOf(file).includes(word);
 
 const dependsOnNodeVersion = declares('runtime');
+const dependsOnServer = declares('server');
+const isQuick = declares('quick');
 const isSlow = declares('slow');
 const startsEarly = declares('early');
 
 /** @returns {string[]} the files of `npm test -- --quick` */
-const quickFiles = () => testFilesIn('__test__').filter(declares('quick'));
+const quickFiles = () => testFilesIn('__test__').filter(isQuick);
 
 /** @param {string} file */
 const runsAlone = (file) =>
@@ -149,7 +158,9 @@ const downloadsOf = (files) => [...new Set(downloadsIn(files.flatMap(declaration
 
 module.exports = {
   dependsOnNodeVersion,
+  dependsOnServer,
   downloadsOf,
+  isQuick,
   isSensitiveToDelays,
   isSlow,
   partOf,

@@ -26,13 +26,16 @@ const NICENESS = 5;
 /** A file that is stopped gets this long to end its servers. One that is in an endless loop never does. */
 const KILL_DELAY_MS = 3_000;
 
-/** @param {string} program a Node.js */
-function environmentFor(program) {
+/**
+ * @param {string} program a Node.js
+ * @param {string} [server] takes the place of the default server
+ */
+function environmentFor(program, server = process.env.REDIS_SERVER_BIN) {
   // With extra CAs, Node.js takes up to three times as long to start. Only a download needs them (see `cached`).
   const { NODE_EXTRA_CA_CERTS, ...env } = process.env;
   // For what the tests start by the name `node`, npm among it.
   const PATH = `${path.dirname(program)}${path.delimiter}${env.PATH}`;
-  return { DOWNLOAD_CA_CERTS: NODE_EXTRA_CA_CERTS, ...env, PATH };
+  return { DOWNLOAD_CA_CERTS: NODE_EXTRA_CA_CERTS, ...env, PATH, REDIS_SERVER_BIN: server };
 }
 
 /** Collects the lines of reporter.js. */
@@ -65,18 +68,19 @@ class Progress {
  * @param {string} file
  * @param {object} how
  * @param {string} how.program a Node.js
+ * @param {string} [how.binary] of another server than the default one
  * @param {string} [how.pattern] of test names
  * @param {number} how.timeout seconds in which some test must begin or end
  * @param {boolean} how.isOnlyFile then the output is printed at once instead of returned
  * @param {boolean} [how.isDryRun] then each test passes without running, and no hook runs
  * @returns {Promise<{counts: Counts, output: string}>}
  */
-async function runFile(file, { program, pattern, timeout, isOnlyFile, isDryRun }) {
+async function runFile(file, { program, binary, pattern, timeout, isOnlyFile, isDryRun }) {
   const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
   const printed = isOnlyFile ? 'inherit' : 'pipe';
   const child = spawn(program, [...(isDryRun ? DRY_RUN : SPEC_REPORTER), ...OWN_REPORTER, ...filter, file], {
     cwd: ROOT,
-    env: environmentFor(program),
+    env: environmentFor(program, binary),
     stdio: ['ignore', printed, printed, 'pipe']
   });
   if (child.pid && !isOnlyFile && !isSensitiveToDelays(file))

@@ -10,7 +10,7 @@ const { run } = require('../common/run');
 const { muslNode } = require('../cross/musl');
 const { nodeProgram } = require('../downloads/node-versions');
 const { temporaryFolder } = require('../servers/child-registry');
-const { condaLinter } = require('../servers/conda-forge');
+const { condaLinter, condaServer } = require('../servers/conda-forge');
 const { timeoutOf } = require('./files');
 const { runFile } = require('./run-file');
 const { oneCheck, total, withExitCode } = require('./results');
@@ -154,13 +154,19 @@ async function filesMatching(files, { timeout, ...how }) {
 /**
  * Prints the output of each file when it has ended, and the details of all failures at the end.
  * @param {string[]} candidates test files
- * @param {{pattern?: string, version?: string, musl?: boolean, timeout?: number, records?: boolean}} how pattern: of
- *   test names; version: of another Node.js; timeout: seconds; records: whether the times are kept for the next run
+ * @param {object} how
+ * @param {string} [how.pattern] of test names
+ * @param {string} [how.version] of another Node.js
+ * @param {string} [how.server] the name of another server, such as `redis-8.8`
+ * @param {boolean} [how.musl]
+ * @param {number} [how.timeout] seconds
+ * @param {boolean} [how.records] whether the times are kept for the next run
  * @returns {Step}
  */
-function nodeStep(candidates, { pattern, version, musl, timeout, records }) {
+function nodeStep(candidates, { pattern, version, server, musl, timeout, records }) {
   async function execute() {
     const program = await (musl ? muslNode() : version ? nodeProgram(version) : process.execPath);
+    const binary = server && (await condaServer(server, say));
     const files =
       pattern === undefined ? candidates : await filesMatching(candidates, { program, pattern, timeout });
     const isOnlyFile = files.length === 1;
@@ -172,7 +178,7 @@ function nodeStep(candidates, { pattern, version, musl, timeout, records }) {
 
     await runAll(files, async (file) => {
       const start = performance.now();
-      const how = { program, pattern, isOnlyFile, timeout: timeout ?? timeoutOf(file) };
+      const how = { program, binary, pattern, isOnlyFile, timeout: timeout ?? timeoutOf(file) };
       const { counts, output } = await runFile(file, how);
       results.push(counts);
       times[file] = Math.round(performance.now() - start) / 1000;
@@ -189,7 +195,7 @@ function nodeStep(candidates, { pattern, version, musl, timeout, records }) {
     return { ...counts, times };
   }
   const runtime = musl ? ', musl' : version ? `, Node.js ${version}` : '';
-  return { name: `JavaScript tests${runtime}`, execute };
+  return { name: `JavaScript tests${runtime}${server ? `, ${server}` : ''}`, execute };
 }
 
 module.exports = { nodeStep, toolSteps };
