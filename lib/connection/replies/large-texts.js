@@ -62,7 +62,8 @@ function noteLargeValues(values) {
 
   bytesSinceDecision = 0;
   decision = decide(readHeap());
-  loadNative().setCopiesLargeTexts(decision === 'copy');
+  // After an update on disk, a new worker thread gets the older addon that its process has already loaded.
+  loadNative().setCopiesLargeTexts?.(decision === 'copy');
 }
 
 module.exports = { decide, noteLargeValues };
