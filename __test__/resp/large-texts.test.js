@@ -71,6 +71,7 @@ describe('large texts', () => {
   });
 
   const statistics = (body) => `require('node:v8').getHeapSpaceStatistics = () => { ${body} };`;
+  const bun = `process.versions.bun = '1.5.0'; ${statistics("console.error('visited all objects')")}`;
   for (const [place, situation, { heapLimit = 2048, prelude = '', ...load }] of [
     ['on the heap', 'in an app with many objects', {}],
     ['outside the heap', 'in an empty process', { objects: 0 }],
@@ -79,6 +80,7 @@ describe('large texts', () => {
     ['outside the heap', 'if many arrive at once', { count: 30 }],
     ['outside the heap', 'if the runtime has no statistics', { prelude: statistics('throw new Error()') }],
     ['outside the heap', "if the runtime lacks V8's spaces", { prelude: statistics('return []') }],
+    ['outside the heap', 'on Bun, whose slow statistics are not read', { prelude: bun, objects: 0 }],
     ['outside the heap', 'if the process still has the addon from before an update', { prelude: OLDER_ADDON }]
   ]) {
     it(`are ${place} ${situation}`, async () => {

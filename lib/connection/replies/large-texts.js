@@ -28,6 +28,8 @@ let bytesSinceDecision = 0;
 
 /** @returns {Heap | undefined} undefined if this runtime lacks V8's statistics */
 function readHeap() {
+  // Bun imitates these statistics, and visits all objects to compute them.
+  if (process.versions.bun) return undefined;
   try {
     // Most apps never get here, so they need not load this module.
     const v8 = require('node:v8');
