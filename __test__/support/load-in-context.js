@@ -8,8 +8,11 @@ const { createRequire, wrap } = require('node:module');
 const path = require('node:path');
 const vm = require('node:vm');
 
-/** @returns {any} the exports of the package; the context lives as long as they, or anything else from it, do */
-function loadInContext() {
+/**
+ * @param {Record<string, object>} [mocks] the modules to replace, as `jest.mock` does
+ * @returns {any} the exports of the package; the context lives as long as they, or anything else from it, do
+ */
+function loadInContext(mocks = {}) {
   const context = vm.createContext({ Buffer, URL, URLSearchParams, console, process, queueMicrotask });
   const modules = new Map();
 
@@ -20,6 +23,7 @@ function loadInContext() {
 
     const nodeRequire = createRequire(file);
     const localRequire = (name) => {
+      if (Object.hasOwn(mocks, name)) return mocks[name];
       const found = nodeRequire.resolve(name);
       return found.endsWith('.js') ? load(found) : nodeRequire(name);
     };

@@ -1,10 +1,9 @@
 'use strict';
 
-const fs = require('node:fs');
 const path = require('node:path');
 const { localFile, packagedFile } = require('../../addon-paths');
 const { ROOT } = require('../../root');
-const { host, readElf } = require('./host');
+const { fs, host, readElf } = require('./host');
 const { LoadError, refusal } = require('./load-error');
 const { PLATFORMS } = require('./platforms');
 const published = require('../../../package.json');

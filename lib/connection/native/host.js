@@ -1,6 +1,9 @@
 'use strict';
 
-const fs = require('node:fs');
+const { realProcess } = require('../../clock');
+
+/** The real module, even if a test of the application has called `jest.mock('fs')`. */
+const fs = realProcess.getBuiltinModule?.('node:fs') ?? require('node:fs');
 
 /**
  * @typedef {object} Host the system that a binary must match
@@ -107,4 +110,4 @@ function read(descriptor, position, length) {
   return new DataView(bytes.buffer, 0, fs.readSync(descriptor, bytes, 0, length, position));
 }
 
-module.exports = { glibcVersion, host, readElf };
+module.exports = { fs, glibcVersion, host, readElf };

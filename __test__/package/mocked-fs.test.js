@@ -1,0 +1,23 @@
+// test: runtime
+'use strict';
+
+const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const { it } = require('node:test');
+const { redisFor } = require('../support/fixtures');
+const { loadInContext } = require('../support/load-in-context');
+const { runOnNode24 } = require('../support/run-on-node-24');
+
+it('a client works in a test that mocks the module fs', async (t) => {
+  if (!process.getBuiltinModule) return runOnNode24(__filename, t.name);
+  const { host, port } = await redisFor(t);
+  // After `jest.mock('fs')`, every function of the module returns undefined.
+  const mock = Object.fromEntries(
+    Object.entries(fs).map(([name, value]) => [name, typeof value === 'function' ? () => {} : value])
+  );
+
+  const { Redis } = loadInContext({ 'node:fs': mock });
+  const client = new Redis(port, host);
+  t.after(() => client.disconnect());
+  assert.equal(await client.incr('visits'), 1);
+});
