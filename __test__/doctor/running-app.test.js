@@ -186,6 +186,15 @@ describe('doctor --pid', { skip: process.platform !== 'linux' && 'needs /proc', 
     assert.match(await doctor(pid), /\.env file sets JAMBONES_REDIS_PASSWORD,/);
   });
 
+  it("shows no password that follows a colon in the app's .env file", async (t) => {
+    // dotenv accepts this line, but Node.js takes everything before the first equals sign as the name.
+    const files = { '.env': `JAMBONES_REDIS_PASSWORD: ${PASSWORD}=more\n` };
+    const SETUP = `process.env.JAMBONES_REDIS_PASSWORD = '${PASSWORD}'`;
+    const { pid } = await startApp(t, ['node', 'app.js'], { ...address, SETUP }, files);
+    for (const report of await Promise.all([doctor(pid), doctor(pid, '--json')]))
+      assert.match(report, /\.env file sets JAMBONES_REDIS_PASSWORD\b/);
+  });
+
   it('gives no verdict if doctor can connect but the app cannot', LONG, async (t) => {
     const script = `require(${ROOT})({ port: ${server.port}, host: '${server.host}', password: 'wrong' })
       .client.once('error', () => require('fs').writeFileSync('app.pid', ''))`;

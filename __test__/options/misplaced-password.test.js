@@ -3,6 +3,7 @@
 // Gives each variable, option and argument a password that does not belong there.
 
 const assert = require('node:assert/strict');
+const { spawnSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
@@ -14,7 +15,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
-const { runCommand } = require('../support/run-command');
+const { BIN, runCommand } = require('../support/run-command');
 
 const { Redis } = createHelpers;
 const SECRET = 'tulip42';
@@ -99,6 +100,27 @@ describe('neither an app nor doctor shows a password in', () => {
         assertHidden(JSON.stringify(readConfiguration(env).facts), value);
       }
     });
+  }
+});
+
+it('neither an app nor doctor shows a password that follows a colon in an env file', () => {
+  const cwd = temporaryFolder('misplaced-');
+  // Node.js takes everything before the first equals sign as the name.
+  fs.writeFileSync(path.join(cwd, '.env'), `JAMBONES_REDIS_SENTINEL_PASSWORD: ${SECRET}==\n`);
+  const env = { JAMBONES_REDIS_HOST: master.host, JAMBONES_REDIS_PORT: String(master.port) };
+  const app = `
+    const { client } = require(${JSON.stringify(require.resolve('../..'))})({}, console);
+    client.ping().then(console.log).then(() => client.quit());`;
+
+  for (const [args, expected] of [
+    [[BIN, 'doctor'], /^jambonz works/],
+    [[BIN, 'doctor', '--json'], /"works": true/],
+    [['-e', app], /JAMBONES_REDIS_SENTINEL_PASSWORD\.\.\. has no effect.*^PONG$/ms]
+  ]) {
+    const options = { cwd, env, encoding: 'utf8', timeout: 60_000 };
+    const { stdout, stderr } = spawnSync(process.execPath, ['--env-file=.env', ...args], options);
+    assert.match(stdout, expected);
+    assertHidden(stdout + stderr, SECRET);
   }
 });
 

@@ -36,7 +36,8 @@ function connectionVariables(env) {
   const entries = Object.entries(env).map(([name, value]) => [name, String(value)]);
   const plain = Object.entries(setVariables(Object.fromEntries(entries)));
   const relevant = plain.filter(([name]) => /^(?:ENABLE_)?JAMBONES_REDIS_/.test(name));
-  return /** @type {Record<string, string>} */ (Object.fromEntries(relevant));
+  // Doctor prints these names, and the line `NAME: pass=word` of an env file puts a part of the password into one.
+  return Object.fromEntries(relevant.map(([name, value]) => [name.replace(/\W.*/s, '...'), value]));
 }
 
 /**

@@ -150,7 +150,10 @@ function environmentNotes(given = process.env) {
   const env = normalizeNames(given);
   const set = Object.keys(env).filter((name) => name.startsWith('JAMBONES_REDIS_') && env[name]?.trim());
   const standaloneNames = set.filter((name) => STANDALONE_VARIABLE.test(name));
-  const sentinelNames = set.filter((name) => SENTINEL_VARIABLE.test(name));
+  // In an env file, the line `NAME: password==` makes the password a part of the name.
+  const sentinelNames = set
+    .filter((name) => SENTINEL_VARIABLE.test(name))
+    .map((name) => name.replace(/\W.*/s, '...'));
 
   if (set.includes('JAMBONES_REDIS_SENTINELS'))
     return standaloneNames.length > 0
