@@ -1,6 +1,7 @@
 'use strict';
 
 const { randomBytes } = require('node:crypto');
+const { findRedis } = require('../scripts/servers/redis-binary');
 
 /**
  * The Redis of a run: started by the demo, or named by the environment.
@@ -28,7 +29,6 @@ const FAILOVER_TIMEOUT_MS = 3000;
 async function startOwn(say) {
   // Loaded here because a Redis from the environment needs none of this.
   const { finalState } = require('../scripts/workload/final-state');
-  const { findRedis } = require('../scripts/servers/redis-binary');
   const { startSentinelDeployment } = require('../scripts/servers/sentinel-deployment');
   const { server, version, flavour } = await findRedis({ log: say });
   say(`Starting 1 master, 2 replicas and 3 Sentinels (${flavour} ${version}) on free ports of 127.0.0.1 ...`);
@@ -93,13 +93,15 @@ async function useExisting(run, say) {
   };
 }
 
+/** @returns {boolean} true unless the environment names a Redis */
+const startsOwnServers = () => !process.env.JAMBONES_REDIS_SENTINELS && !process.env.JAMBONES_REDIS_HOST;
+
 /**
  * @param {string} run its name
  * @param {(line: string) => void} say
  */
 function findDeployment(run, say) {
-  const { JAMBONES_REDIS_SENTINELS, JAMBONES_REDIS_HOST } = process.env;
-  return JAMBONES_REDIS_SENTINELS || JAMBONES_REDIS_HOST ? useExisting(run, say) : startOwn(say);
+  return startsOwnServers() ? startOwn(say) : useExisting(run, say);
 }
 
-module.exports = { DOWN_AFTER_MS, findDeployment };
+module.exports = { DOWN_AFTER_MS, findDeployment, startsOwnServers };

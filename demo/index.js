@@ -5,9 +5,10 @@ const path = require('node:path');
 const { visibleJson } = require('../cli/terminal/text');
 const { escapeControlChars } = require('../lib/escape-control-chars');
 const { compare } = require('./compare');
-const { findDeployment } = require('./deployment');
+const { findDeployment, startsOwnServers } = require('./deployment');
 const { readOptions } = require('./options');
 const { ensureDependencies } = require('../scripts/common/npm-packages');
+const { findRedis } = require('../scripts/servers/redis-binary');
 const { comparison } = require('./view/comparison');
 const { summary } = require('./view/summary');
 const { Run } = require('./run');
@@ -57,6 +58,8 @@ async function main(options) {
   const runs = [];
   const abort = async () => void (await Promise.all(runs.map((run) => run.abort())));
   onInterrupt(say, abort);
+  // A machine without Redis fails now, and not after the build.
+  if (startsOwnServers()) await findRedis({ log: say });
   await prepare(options, out);
   try {
     /** @type {import('./run').Outcome[]} */

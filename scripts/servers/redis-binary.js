@@ -71,7 +71,7 @@ async function search(log) {
     const { message, stderr } = /** @type {Error & {stderr?: string}} */ (error);
     throw new Error(
       `neither redis-server nor valkey-server is on PATH, and the download from conda-forge failed: ${stderr?.trim() || message}\n` +
-        'Install redis-server (or valkey-server), or set REDIS_SERVER_BIN to the path of one.'
+        'Install one of them (on macOS: brew install redis), or set REDIS_SERVER_BIN to its path.'
     );
   }
 }
