@@ -3,7 +3,7 @@
 // Creates valid and invalid TLS certificates.
 
 const { execFile } = require('node:child_process');
-const { createHash } = require('node:crypto');
+const { createHash, generateKeyPairSync } = require('node:crypto');
 const fs = require('node:fs/promises');
 const path = require('node:path');
 const { promisify } = require('node:util');
@@ -56,8 +56,12 @@ async function openssl(args) {
  */
 async function makeKey(dir, name, type) {
   const pair = pairIn(dir, name);
-  const size = type === 'RSA' ? 'rsa_keygen_bits:2048' : 'ec_paramgen_curve:P-256';
-  await openssl(['genpkey', '-algorithm', type, '-pkeyopt', size, '-out', pair.key]);
+  // Node.js makes the key, so that its encoding does not depend on the installed `openssl`.
+  const { privateKey } =
+    type === 'RSA'
+      ? generateKeyPairSync('rsa', { modulusLength: 2048 })
+      : generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  await fs.writeFile(pair.key, privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 });
   return pair;
 }
 
@@ -68,9 +72,13 @@ async function makeKey(dir, name, type) {
  */
 async function makeRoot(dir, name) {
   const pair = await makeKey(dir, name, 'EC');
-  const files = ['-key', pair.key, '-out', pair.cert];
-  const fields = ['-days', `${VALID_DAYS}`, '-subj', `/CN=test ${name}`, '-addext', CA_USAGE];
+  // The default configuration of LibreSSL, which is the `openssl` of macOS, would not make it a CA.
+  const folder = `${pair.cert}-signing`;
+  const config = await prepareSigning(folder, `basicConstraints=critical,CA:true\n${CA_USAGE}`);
+  const files = ['-config', config, '-key', pair.key, '-out', pair.cert];
+  const fields = ['-days', `${VALID_DAYS}`, '-subj', `/CN=test ${name}`, '-extensions', 'own'];
   await openssl(['req', '-x509', '-new', ...files, ...fields]);
+  await fs.rm(folder, { recursive: true });
   return pair;
 }
 
@@ -89,9 +97,9 @@ async function prepareSigning(folder, extensions) {
   await fs.mkdir(folder);
   await fs.writeFile(path.join(folder, 'index'), '');
   const config = [
-    '[ca]\ndefault_ca = this',
-    `[this]\ndatabase = ${folder}/index\nnew_certs_dir = ${folder}\nrand_serial = yes\ndefault_md = sha256`,
-    'policy = any\nx509_extensions = own\nunique_subject = no',
+    '[req]\ndistinguished_name = any\n[ca]\ndefault_ca = this',
+    `[this]\ndatabase = ${folder}/index\nnew_certs_dir = ${folder}\nserial = ${folder}/serial`,
+    'default_md = sha256\npolicy = any\nx509_extensions = own\nunique_subject = no',
     '[any]\ncommonName = supplied',
     `[own]\n${extensions}`,
     'subjectKeyIdentifier = hash\nauthorityKeyIdentifier = keyid'
@@ -114,7 +122,7 @@ async function sign(pair, authority, extensions, validity = ['-days', `${VALID_D
   const request = path.join(folder, 'request');
   const subject = `/CN=${path.basename(pair.cert, '.crt')}`;
   await openssl(['req', '-new', '-key', pair.key, '-subj', subject, '-out', request]);
-  const signer = ['-config', config, '-cert', authority.cert, '-keyfile', authority.key];
+  const signer = ['-config', config, '-create_serial', '-cert', authority.cert, '-keyfile', authority.key];
   await openssl(['ca', '-batch', '-notext', ...signer, ...validity, '-in', request, '-out', pair.cert]);
   await fs.rm(folder, { recursive: true });
 }
