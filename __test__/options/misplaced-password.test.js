@@ -15,7 +15,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
-const { BIN, runCommand } = require('../support/run-command');
+const { BIN, inOneLine, runCommand } = require('../support/run-command');
 
 const { Redis } = createHelpers;
 const SECRET = 'tulip42';
@@ -174,18 +174,34 @@ const SETUP = 'setup 127.0.0.11 127.0.0.12 127.0.0.13';
 
 describe('no password is shown by redis-native', () => {
   const withBarePassword = ['doctor X', 'failover X', 'move passwords X'];
-  for (const line of [
-    ...withBarePassword,
-    ...['X', 'help X', 'move X', 'doctor --pid X', 'failover --to=X', 'failover --toX'],
-    ...['setup X X X', 'setup --replace X X', `${SETUP} --from X`, `${SETUP} --memory X`, `${SETUP} --out X`],
-    ...['swap X', 'swap --vendor X', 'swap --dry-run --spec X', 'swap --specgit+X']
+  const refusal = /^An argument contains a user or a password/;
+  for (const [line, exitCode, message] of [
+    ['X', 2, /^unknown command/],
+    ['help X', 2, /^unknown command/],
+    ['doctor X', 2, /^unexpected argument/],
+    ['doctor --pid X', 2, refusal],
+    ['failover X', 2, /^unexpected argument/],
+    ['failover --to=X', 2, refusal],
+    ['failover --toX', 2, /^Unknown option/],
+    ['move X', 2, /^unknown step/],
+    ['move passwords X', 2, /^unknown step/],
+    ['setup X X X', 2, refusal],
+    ['setup --replace X X', 2, refusal],
+    [`${SETUP} --from X`, 2, refusal],
+    [`${SETUP} --memory X`, 2, refusal],
+    [`${SETUP} --out X`, 0, /^Wrote \S+\*{3}/],
+    ['swap X', 2, /package\.json cannot be read/],
+    ['swap --vendor X', 2, /cannot be used: there is no such file/],
+    ['swap --dry-run --spec X', 0, /\+ "@jambonz\/realtimedb-helpers": "\S+\*{3}/],
+    ['swap --specgit+X', 2, /^Unknown option/]
   ]) {
     it(line, async () => {
       for (const value of [...ARGUMENTS, ...(withBarePassword.includes(line) ? [SECRET] : [])]) {
         const args = line.split(' ').map((word) => word.replace('X', value));
         const env = { JAMBONES_REDIS_PORT: String(master.port) };
-        const { stdout, stderr } = await runCommand(args, { cwd: createApp(), env });
-        assert.notEqual(stdout + stderr, '');
+        const { code, stdout, stderr } = await runCommand(args, { cwd: createApp(), env });
+        assert.match(inOneLine(stdout + stderr), message);
+        assert.equal(code, exitCode);
         assertHidden(stdout + stderr, value);
       }
     });
