@@ -233,7 +233,8 @@ describe('the proxy for Kubernetes', () => {
 
 describe('the commands for Kubernetes', () => {
   it('run in a shell', () => {
-    for (const block of commandsOf(PAGE)) shell(`${TOOLS}\n${block.replace(/^--/, 'helm --')}`);
+    const cwd = temporaryFolder('page-');
+    for (const block of commandsOf(PAGE)) shell(`${TOOLS}\n${block.replace(/^--/, 'helm --')}`, { cwd });
   });
 
   it('use every file of docs/kubernetes, and only files that the page links', () => {
@@ -247,7 +248,7 @@ describe('the commands for Kubernetes', () => {
 
   it("name the release and the chart's version that each values file is for", () => {
     const commands = commandsOf(PAGE).join('').split('\n');
-    for (const command of commands.filter((line) => line.startsWith('helm '))) {
+    for (const command of commands.filter((line) => /^helm (install|upgrade) /.test(line))) {
       const [, release, version, file] = /^helm \w+ (\S+) .*--version (\S+) .*?--values (\S+)/.exec(command);
       assert.ok(
         textOf(`docs/kubernetes/${file}`).includes(`${version}, in a release named ${release}.`),
