@@ -21,13 +21,30 @@ const { checkResource, readYaml } = require('../support/yaml');
 
 const PAGE = 'docs/kubernetes.md';
 const BITNAMI_PASSWORD = 'from-the-chart';
-/** These stand-ins for kubectl and helm print only the content of a new Secret. */
+/** The workloads of jambonz's charts that use the helpers. */
+const APPS = [
+  'daemonset/jambonz-sbc-rtp',
+  'daemonset/jambonz-sbc-sip',
+  'deploy/api-server',
+  'deploy/feature-server',
+  'deploy/sbc-inbound',
+  'deploy/sbc-outbound'
+];
+/** These stand-ins for kubectl and helm refuse unknown commands, and print only the content of a Secret. */
 const TOOLS = `
-  helm() { :; }
+  refuse() { echo "unknown command: $*" >&2; exit 1; }
+  helm() {
+    case "$*" in
+    'install '* | 'upgrade '* | 'plugin install '*) ;;
+    *) refuse helm "$@" ;;
+    esac
+  }
   kubectl() {
-    case "$1 $2" in
-    'create secret') cat ;;
-    'get secret') echo ${btoa(BITNAMI_PASSWORD)} ;;
+    case "$*" in
+    'create secret generic '*) cat ;;
+    'get secret redis '*) echo ${btoa(BITNAMI_PASSWORD)} ;;
+    'apply --filename '* | 'create configmap '* | 'exec '*' -- '* | 'rollout status '* | 'set env '*) ;;
+    *) refuse kubectl "$@" ;;
     esac
   }`;
 
@@ -232,9 +249,24 @@ describe('the proxy for Kubernetes', () => {
 });
 
 describe('the commands for Kubernetes', () => {
-  it('run in a shell', () => {
+  it('run in a shell, and use only known commands of kubectl and helm', () => {
     const cwd = temporaryFolder('page-');
-    for (const block of commandsOf(PAGE)) shell(`${TOOLS}\n${block.replace(/^--/, 'helm --')}`, { cwd });
+    for (const block of commandsOf(PAGE))
+      shell(`${TOOLS}\n${block.replace(/^--/, 'helm upgrade --')}`, { cwd });
+  });
+
+  it('give every app and the proxy the Secret that they create', () => {
+    const commands = commandsOf(PAGE).join('');
+    const [, secret, apps] = /^kubectl set env --from=secret\/(\S+) (.+)/m.exec(commands);
+    assert.deepEqual(commands.match(/(?<=create secret generic )\S+/g), [secret, secret]);
+    assert.deepEqual(apps.split(' ').sort(), APPS);
+    assert.equal(/secretKeyRef: \{ name: ([\w-]+)/.exec(textOf('docs/kubernetes/proxy.yaml'))[1], secret);
+  });
+
+  it('name no workload except the apps and the proxy', () => {
+    const commands = commandsOf(PAGE).join('');
+    const named = commands.match(/(?<=^kubectl .* )[a-z]+\/\S+/gm);
+    assert.deepEqual(new Set(named), new Set([...APPS, 'daemonset/redis-proxy']));
   });
 
   it('use every file of docs/kubernetes, and only files that the page links', () => {
