@@ -22,7 +22,7 @@ spec:
       # The machines of jambonz's SBCs have taints.
       tolerations: [{ operator: Exists }]
       automountServiceAccountToken: false
-      securityContext: { runAsUser: 99, runAsGroup: 99 }
+      securityContext: { runAsUser: 99, runAsGroup: 99, runAsNonRoot: true, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: haproxy
           image: public.ecr.aws/docker/library/haproxy:3.0
@@ -30,6 +30,7 @@ spec:
           env:
             - name: REDIS_PASSWORD
               valueFrom: { secretKeyRef: { name: redis-sentinels, key: JAMBONES_REDIS_SENTINEL_PASSWORD } }
+          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           resources: { requests: { cpu: 50m, memory: 64Mi } }
           readinessProbe: { tcpSocket: { port: 6379 }, periodSeconds: 2 }
           # In a rollout, the Service must lead to the new pod before the clients reconnect.
