@@ -39,7 +39,7 @@ groups:
         expr: sum by (instance) (increase(redis_native_possibly_lost_writes_total[5m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }}: the new master may lack writes that the old one had acknowledged"
+          summary: "{{ $labels.instance }}: the master was replaced or has restarted, and may lack acknowledged writes"
           runbook_url: https://github.com/jambonz/redis-native/blob/HEAD/docs/monitoring/README.md#rediswritespossiblylost
       - alert: RedisSlow
         expr: >-
