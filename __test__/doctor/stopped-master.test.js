@@ -6,6 +6,8 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { runChecks } = require('../../cli/checks');
+const { RECOVERY_PAGE } = require('../../cli/checks/commands');
+const { withoutInternalFields } = require('../../cli/doctor/report/json');
 const { failedReach, healthyFacts, standaloneFacts } = require('../support/doctor-facts');
 const { NODE_CASES } = require('../support/doctor-node-cases');
 const { SENTINEL_CASES } = require('../support/doctor-sentinel-cases');
@@ -15,8 +17,8 @@ const { pollUntil } = require('../support/poll-until');
 const { inOneLine } = require('../support/run-command');
 const { adviceIn, reportOn, stopServer } = require('./reports');
 
-const LEAVE_STOPPED = /Do not start or restart the master until a replica is promoted: .* older data/;
-const PROCEDURE = /^Do not start or restart any node or Sentinel yet: doctor cannot tell .*\/recovery\.md /;
+const LEAVE_STOPPED = /Do not start or restart the master until a replica is promoted\. .* older data/;
+const PROCEDURE = /^Do not start or restart any node or Sentinel yet\. .*\/recovery\.md .*doctor cannot tell/;
 const STARTS = /(?<!not |not start or )\b(?:start|restart|restore) (?:the|that|it|\d)|and a restart/i;
 const CHANGES_ROLE = /SENTINEL (?:FAILOVER|RESET)|REPLICAOF|replica-priority|promot/i;
 
@@ -325,6 +327,65 @@ describe('the advice for a stopped master', () => {
       facts.nodes[0].reach = reach;
       assert.doesNotMatch(inOneLine(reportOn(facts)), /recovery\.md|Do not start/, reach.code);
     }
+  });
+});
+
+describe('the layout of the advice for a stopped master', () => {
+  const killed = (replica, stoppedSentinels = []) =>
+    factsOf({
+      reach: FAULTS['is killed'],
+      moment: MOMENTS['and is flagged'],
+      replicas: [replica, replica],
+      stoppedSentinels
+    });
+  const linesFor = (facts) => /^ +-> (.*(?:\n {12}.*)*)/m.exec(reportOn(facts))[1].split(/\n {12}/);
+
+  it('has the prohibition and each command on a line of their own, before the reasons', () => {
+    const lines = linesFor(killed(running, [0, 2]));
+    assert.deepEqual(lines.slice(0, 6), [
+      'Do not start or restart the master until a replica is promoted.',
+      'If the master is down or hung, and not just cut off from here, run',
+      '  ./servers.sh install',
+      'in the folder that setup wrote, or run',
+      '  SENTINEL FAILOVER mymaster',
+      'on Sentinel 10.0.0.2:26379 as an operator.'
+    ]);
+    assert.match(lines.slice(6).join(' '), /would load older data/);
+  });
+
+  it('says in the second line to wait', () => {
+    assert.equal(linesFor(killed(running))[1], 'Wait until the Sentinels have promoted a running replica.');
+  });
+
+  it('links the procedure before the reasons', () => {
+    assert.deepEqual(linesFor(killed(restarted)).slice(0, 3), [
+      'Do not start or restart any node or Sentinel yet.',
+      'To get a master again, follow',
+      `  ${RECOVERY_PAGE}`
+    ]);
+  });
+
+  it('begins a line with each step during a migration', () => {
+    const facts = killed(REPLICAS['running with priority 0']);
+    for (const node of facts.nodes.slice(1)) node.migratesFrom = facts.nodes[0].address;
+    assert.match(
+      linesFor(facts).join('\n'),
+      /^Do not start.*\nFirst copy.*\nThen run SAVE.*\nStart it.*older/s
+    );
+  });
+
+  it("keeps a command on one line, and escapes the master's name in it", () => {
+    const facts = killed(running, [0, 2]);
+    const words = 'long name '.repeat(8);
+    facts.configuration.masterName = `${words}\n\u001b[2J`;
+    assert.equal(linesFor(facts)[4], `  SENTINEL FAILOVER '${words}\\n\\u001b[2J'`);
+  });
+
+  it('does not reach the JSON, which has the same words in one line', () => {
+    const facts = killed(running, [0, 2]);
+    const [finding] = withoutInternalFields(runChecks(facts));
+    assert.deepEqual(Object.keys(finding), ['id', 'level', 'topic', 'concerns', 'text', 'advice']);
+    assert.equal(finding.advice, adviceIn(facts)[0]);
   });
 });
 

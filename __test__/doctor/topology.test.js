@@ -158,7 +158,10 @@ describe('a wrong picture of the deployment', { concurrency: 3 }, () => {
 
     const finding = findingOf(await examine(deployment.env), 'master-is-replica');
     assert.match(finding.text, /is a replica of itself/);
-    assert.match(finding.advice, /^Do not start .* cannot tell which node has the newest data.*recovery\.md/);
+    assert.match(
+      finding.advice,
+      /^Do not start .*recovery\.md .* cannot tell which node has the newest data/
+    );
   });
 
   it('is not reported for host names, a chained replica, or replication through a proxy', async (t) => {

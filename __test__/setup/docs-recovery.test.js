@@ -33,7 +33,10 @@ describe('docs/recovery.md restores a deployment of setup, with TLS and ACL user
       await site.sh(`./servers.sh stop ${OUTDATED}; cli -h ${NEWEST} config set replica-priority 0
         printf 'set last write\\nwait 1 0\\n' | cli -h ${MASTER}
         ssh ${MASTER} 'kill -9 $(cat ${nodePid} ${sentinelPid})'`);
-      await site.until('set -a; . ./app.env; redis-native doctor', /cannot tell which node .*recovery\.md/);
+      await site.until(
+        'set -a; . ./app.env; redis-native doctor',
+        /recovery\.md\s+because doctor cannot tell which node/
+      );
 
       await pasteOnAll(step('1.'));
       assert.equal((await pasteOnAll(step('2.')))[SERVERS.indexOf(NEWEST)], 'OK');

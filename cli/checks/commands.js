@@ -3,12 +3,18 @@
 // The commands that findings tell an operator to paste.
 
 const { DOCS } = require('../shared/docs');
+const { urgentAdvice } = require('./urgent-advice');
 
 /** The page with the commands that restore a master in any state of the deployment. */
 const RECOVERY_PAGE = `${DOCS}/recovery.md`;
-const PROCEDURE =
-  'Do not start or restart any node or Sentinel yet: doctor cannot tell which node has the newest data, ' +
-  `and a master with older data would erase it. Follow ${RECOVERY_PAGE} to get a master again.`;
+const PROCEDURE = urgentAdvice(
+  [
+    'Do not start or restart any node or Sentinel yet.',
+    'To get a master again, follow',
+    { toCopy: RECOVERY_PAGE }
+  ],
+  'because doctor cannot tell which node has the newest data, and a master with older data would erase it.'
+);
 
 /** Runs doctor with the operator's credentials, in the folder that `setup` writes. */
 const DOCTOR_AS_OPERATOR = '(set -a; . ./app.env; . ./operator.env; redis-native doctor)';
@@ -17,7 +23,7 @@ const DOCTOR_AS_OPERATOR = '(set -a; . ./app.env; . ./operator.env; redis-native
 const COMMAND = new RegExp(
   [
     /SENTINEL (?:SET|RESET|REMOVE|MONITOR) (?!now:).*?(?= on (?:each|all) |[,.](?: |$))/,
-    /SENTINEL FAILOVER \S+(?= on Sentinel )|\.\/servers\.sh install/,
+    /\.\/servers\.sh install/,
     /CONFIG (?:REWRITE|SET [a-z-]+ (?:\d+|yes|no)\b)/,
     /REPLICAOF (?:NO ONE|\S+ \d+)/,
     /\(set -a; [^)]*\)/

@@ -143,16 +143,15 @@ function withMigration(facts, findings) {
   if (stopped) {
     /** @type {FindingId[]} */
     const explains = ['node-unreachable', 'no-candidate', 'master-flags'];
+    const { advice, instructions } = oldRedisAdvice(stopped.copy);
+    const failure = appFailure(
+      'old-redis-down',
+      `the old Redis ${stopped.address} is down, but it is still the master, ` +
+        'and failovers are off until redis-native move lock',
+      `${advice} Once the old Redis is back, run doctor for the next step. See ${PAGE}`
+    );
     return [
-      about(
-        stopped.address,
-        appFailure(
-          'old-redis-down',
-          `the old Redis ${stopped.address} is down, but it is still the master, ` +
-            'and failovers are off until redis-native move lock',
-          `${oldRedisAdvice(stopped.copy)} Then run doctor for the next step. See ${PAGE}`
-        )
-      ),
+      about(stopped.address, { ...failure, instructions }),
       ...findings.map((finding) => consequenceIf(explains.includes(finding.id), finding))
     ];
   }

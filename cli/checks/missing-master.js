@@ -10,12 +10,15 @@ const { FAILOVER_NEAR } = require('./failover-outlook');
 const { harmOf, kindOf } = require('./finding');
 const { majorityOf } = require('./majority');
 const { safeLeaders, stoppedMaster } = require('./stopped-master');
+const { followedBy, urgentAdvice } = require('./urgent-advice');
 
 /** @import { Facts } from '../facts/types' */
-/** @import { Finding, FindingId } from './types' */
+/** @import { Finding, FindingId, UrgentAdvice } from './types' */
 
-const REASON = 'it would load older data from its disk, and the replicas would copy that data';
-const LEAVE_STOPPED = `Do not start or restart the master until a replica is promoted: ${REASON}.`;
+const REASON =
+  'A master that starts too early would load older data from its disk, and the replicas would copy that data.';
+const LEAVE_STOPPED = 'Do not start or restart the master until a replica is promoted.';
+const WAIT = 'Wait until the Sentinels have promoted a running replica.';
 const LOSS = 'The writes of the last seconds can be lost.';
 const UNCHECKED =
   'Doctor has not checked whether a stopped node had newer data, because the ACL denies SENTINEL INFO-CACHE. ' +
@@ -30,19 +33,24 @@ const ABOUT_PASSWORDS = ['cannot-rejoin', 'replica-refuses-credentials', 'sentin
 
 /**
  * @param {string} replica the address of a new node
- * @returns {string} the advice for an old Redis that has stopped while failovers are off
+ * @returns {UrgentAdvice} the advice for an old Redis that has stopped while failovers are off
  */
 const oldRedisAdvice = (replica) =>
-  `Do not start the old Redis yet, unless it saved its data at a clean shutdown: ${REASON}. ` +
-  "First copy the old Redis' data folder to a safe place, and end its process if it is hung. " +
-  `Then run SAVE on ${replica}, and replace the stopped server's dump.rdb with that file. ` +
-  'Redis loads it only with appendonly no. ' +
-  'Start it again after that, for example with sudo systemctl enable --now redis-server on its host.';
+  urgentAdvice(
+    [
+      'Do not start the old Redis yet, unless it saved its data at a clean shutdown.',
+      "First copy the old Redis' data folder to a safe place, and end its process if it is hung.",
+      `Then run SAVE on ${replica}, and replace the stopped server's dump.rdb with that file. ` +
+        'Redis loads it only with appendonly no.',
+      'Start it again after that, for example with sudo systemctl enable --now redis-server on its host.'
+    ],
+    REASON
+  );
 
 /**
  * @param {Facts} facts with a stopped master
  * @param {(...ids: FindingId[]) => boolean} fails whether one of these findings is a failure
- * @returns {string}
+ * @returns {UrgentAdvice}
  */
 function decide(facts, fails) {
   const { nodes, sentinels, client } = facts;
@@ -53,24 +61,30 @@ function decide(facts, fails) {
   if (copies.length > 0 && !copies.some(({ priority }) => priority)) return oldRedisAdvice(copies[0].address);
 
   const risk = sentinels.some(({ isLastSeenDenied }) => isLastSeenDenied) ? `${LOSS} ${UNCHECKED}` : LOSS;
-  const wait = `${LEAVE_STOPPED} Wait until the Sentinels have promoted a running replica. ${risk}`;
+  const wait = urgentAdvice([LEAVE_STOPPED, WAIT], `${REASON} ${risk}`);
 
   // The client connects last, so it may have found a master that was promoted after doctor asked the Sentinels.
   const isUnderWay = isFailoverInProgress(sentinels);
   const promoted = nodes.find(({ expected, role }) => expected === 'replica' && role === 'master');
-  if (promoted && (isUnderWay || client?.node === promoted.address)) return `${wait} ${FAILOVER_NEAR}`;
+  if (promoted && (isUnderWay || client?.node === promoted.address)) return followedBy(wait, FAILOVER_NEAR);
 
   const leaders = fails('promotion-impossible', 'node-listed-twice') ? [] : safeLeaders(facts);
-  if (leaders.length === 0) return nodes.length > 1 ? PROCEDURE : `${PROCEDURE} ${IF_ALONE}`;
+  if (leaders.length === 0) return nodes.length > 1 ? PROCEDURE : followedBy(PROCEDURE, IF_ALONE);
 
   const canElect = leaders.length >= majorityOf(sentinels).needed && !fails('votes-denied', 'quorum-check');
-  if (canElect || isUnderWay) return isFailoverNear(sentinels) ? `${wait} ${FAILOVER_NEAR}` : wait;
-  return (
-    `${LEAVE_STOPPED} If the master is really down or hung, and not just cut off from this machine, ` +
-    'first promote the running replica: run ./servers.sh install in the folder that setup wrote, ' +
-    `or run SENTINEL FAILOVER ${nameArgument(facts)} on Sentinel ${leaders[0].address} as an operator ` +
-    `(${DOCS}/operations.md#log-in-with-redis-cli). If the reply is NOGOODSLAVE, repeat the command every few seconds, ` +
-    `and run doctor again if a minute passes. ${risk}`
+  if (canElect || isUnderWay) return isFailoverNear(sentinels) ? followedBy(wait, FAILOVER_NEAR) : wait;
+  return urgentAdvice(
+    [
+      LEAVE_STOPPED,
+      'If the master is down or hung, and not just cut off from here, run',
+      { toCopy: './servers.sh install' },
+      'in the folder that setup wrote, or run',
+      { toCopy: `SENTINEL FAILOVER ${nameArgument(facts)}` },
+      `on Sentinel ${leaders[0].address} as an operator.`
+    ],
+    'Either command promotes the running replica. The second needs a login ' +
+      `(${DOCS}/operations.md#log-in-with-redis-cli). If the reply is NOGOODSLAVE, repeat the command every few seconds, ` +
+      `and run doctor again if a minute passes. ${REASON} ${risk}`
   );
 }
 
@@ -101,7 +115,8 @@ function withMissingMaster(facts, findings) {
   const decision = unreachable && decide(facts, (...ids) => find(...ids) !== undefined);
   /** @type {(finding: Finding) => Finding} */
   const advised = (finding) => {
-    if (finding === unreachable) return { ...finding, advice: `${decision} ${finding.advice}` };
+    if (decision && finding === unreachable)
+      return { ...finding, ...followedBy(decision, String(finding.advice)) };
     // A hung master also fails the TLS handshake, which is no reason to change the TLS settings.
     const isSymptom = finding.id === 'tls-no-handshake' && finding.servers?.[0] === cause.servers?.[0];
     return finding !== cause && (isSymptom || mayChangeServers(finding))

@@ -5,6 +5,7 @@
 
 const { fromText } = require('../shared/address');
 const { about, appFailure } = require('./finding');
+const { followedBy } = require('./urgent-advice');
 const { hasCandidate, isFailoverInProgress, isSameProcess } = require('../facts/server-state');
 const { PROCEDURE, RECOVERY_PAGE, nameArgument } = require('./commands');
 
@@ -50,7 +51,7 @@ function monitorAdvice(address, facts) {
 /**
  * @param {NodeFacts[]} chain the Sentinels' master, and the nodes from which it replicates
  * @param {Facts} facts
- * @returns {{cause: string, advice: string}}
+ * @returns {{cause: string, advice: string, instructions?: import('./types').Instruction[]}}
  */
 function explain(chain, facts) {
   const [monitored] = chain;
@@ -58,13 +59,16 @@ function explain(chain, facts) {
 
   if (chain.slice(0, -1).some((node) => isSameProcess(node, last))) {
     const cycle = chain.length === 2 ? 'itself' : `${monitored.follows}, in a cycle`;
-    return { cause: `of ${cycle}, so there is no master`, advice: PROCEDURE };
+    return { cause: `of ${cycle}, so there is no master`, ...PROCEDURE };
   }
 
   if (last.role !== 'master' && previous.link !== 'up') {
     return {
       cause: `of ${monitored.follows}, and doctor cannot reach a master at ${last.address}`,
-      advice: `${PROCEDURE} If ${last.address} is running, check the network instead, and run doctor again.`
+      ...followedBy(
+        PROCEDURE,
+        `If ${last.address} is running, check the network instead, and run doctor again.`
+      )
     };
   }
 
@@ -86,9 +90,9 @@ function explain(chain, facts) {
 function checkMonitoredReplica(facts) {
   if (!isMasterAReplica(facts)) return [];
   const { nodes, upstream = [] } = facts;
-  const { cause, advice } = explain([nodes[0], ...upstream], facts);
+  const { cause, advice, instructions } = explain([nodes[0], ...upstream], facts);
   const text = `the Sentinels report ${nodes[0].address} as the master, but it is a replica ${cause}`;
-  return [about(nodes[0].address, appFailure('master-is-replica', text, advice))];
+  return [about(nodes[0].address, { ...appFailure('master-is-replica', text, advice), instructions })];
 }
 
 module.exports = { checkMonitoredReplica, isMasterAReplica };

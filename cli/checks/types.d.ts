@@ -12,6 +12,14 @@ export type Topic =
   | 'memory'
   | 'time';
 
+/** Text that begins a line of the report, or a command or link that has a line to itself. */
+export type Instruction = string | { toCopy: string };
+
+export interface UrgentAdvice {
+  advice: string;
+  instructions: Instruction[];
+}
+
 export interface Finding {
   /** A stable identifier for programs. */
   id: FindingId;
@@ -22,6 +30,8 @@ export interface Finding {
   text: string;
   /** What to do about it. */
   advice?: string;
+  /** The start of `advice`, divided into lines for the text report. `--json` leaves this out. */
+  instructions?: Instruction[];
   /** Another finding reports the cause of this one. */
   consequence?: boolean;
   /** This warning does not affect the exit code. */

@@ -247,7 +247,7 @@ async function newMasterOf(deployment) {
     throw new Refusal(
       instance
         ? `The old Redis ${toText(old)} is still the master. Run redis-native move lock and redis-native failover first.`
-        : `The old Redis ${toText(old)} is still the master, but does not reply. ${oldRedisAdvice(nodes[0].address)}`
+        : `The old Redis ${toText(old)} is still the master, but does not reply. ${oldRedisAdvice(nodes[0].address).advice}`
     );
   }
   return syncedMasterOf(nodes);

@@ -6,6 +6,7 @@ const { kindOf } = require('../../checks/finding');
 const { COMMAND } = require('../../checks/commands');
 const { isDoubt } = require('../../checks/failover');
 const { migrationHint } = require('../../checks/migration');
+const { partsOf } = require('../../checks/urgent-advice');
 const { mergeSimilar } = require('./merge-similar');
 const { worstFirst } = require('../../checks/order');
 const { overview } = require('./overview');
@@ -38,6 +39,9 @@ const LABELS = {
 };
 
 const LABEL_WIDTH = 'WARNING  '.length;
+const ARROW = `${' '.repeat(LABEL_WIDTH)}-> `;
+const ADVICE_MARGIN = ' '.repeat(ARROW.length);
+const WHOLE_TEXT = /.+/;
 
 /**
  * @param {string} text
@@ -51,13 +55,17 @@ function findingText(text, severity, colours) {
 }
 
 /**
- * @param {string} advice
+ * @param {import('../../checks/types').Instruction[]} parts of one advice
  * @param {Colours} colours
  * @returns {string}
  */
-function adviceText(advice, colours) {
-  const lines = paragraph(advice, `${' '.repeat(LABEL_WIDTH)}-> `, COMMAND).split('\n');
-  return lines.map(colours.dim).join('\n');
+function adviceText(parts, colours) {
+  const paragraphs = parts.map((part, i) =>
+    typeof part === 'string'
+      ? paragraph(part, i === 0 ? ARROW : ADVICE_MARGIN, COMMAND)
+      : paragraph(part.toCopy, `${ADVICE_MARGIN}  `, WHOLE_TEXT)
+  );
+  return paragraphs.join('\n').split('\n').map(colours.dim).join('\n');
 }
 
 /**
@@ -75,9 +83,9 @@ function linesOf(findings, colours) {
   }
 
   return [...groups.values()].flatMap((group) => {
-    const [{ advice }] = group;
+    const [{ advice, instructions }] = group;
     const lines = mergeSimilar(group).map(({ text, severity }) => findingText(text, severity, colours));
-    return advice ? [...lines, adviceText(advice, colours)] : lines;
+    return advice ? [...lines, adviceText(partsOf(advice, instructions), colours)] : lines;
   });
 }
 

@@ -6,6 +6,7 @@ const INTERNAL_FIELDS = new Set([
   'failedStep',
   'flaggedFor',
   'hasNeverReplied',
+  'instructions',
   'isFirst',
   'isLastSeenDenied',
   'isMasterLost',
