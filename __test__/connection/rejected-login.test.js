@@ -86,3 +86,14 @@ describe('a rejected login on Redis 8.8', async () => {
     });
   }
 });
+
+it('a login causes no error on Redis 7.0, which omits no reply', async (t) => {
+  const { binary, skip } = await namedServer('redis-7.0');
+  if (skip) return t.skip(skip);
+  const { host, port } = await redisFor(t, { binary, password: 'right' });
+  const { client } = clientFor(t, { host, port, password: 'right' });
+
+  const before = await client.info('errorstats');
+  await client.auth('right');
+  assert.equal(await client.info('errorstats'), before);
+});

@@ -127,10 +127,10 @@ impl<'a> Handshake<'a> {
         };
         connection.set_identity(identity(reply_to(Step::ServerInfo), reply_to(Step::ClientId)));
 
-        let version = reply_to(Step::ServerInfo).and_then(major_version);
-        connection.set_needs_whole_seconds(version.is_some_and(|major| major < 6));
-        // Older servers always reply to AUTH, and some proxies close the connection at CLIENT.
-        if version.is_some_and(|major| major < 7) || reply_to(Step::ClientId).is_none() {
+        let version = reply_to(Step::ServerInfo).and_then(version_in);
+        connection.set_needs_whole_seconds(version.is_some_and(|it| it < (6, 0)));
+        // Up to 7.0, Redis always replies to AUTH. And some proxies close the connection at CLIENT.
+        if version.is_some_and(|it| it <= (7, 0)) || reply_to(Step::ClientId).is_none() {
             connection.deny(Probe::AfterAuth);
         }
 
@@ -366,9 +366,10 @@ fn identity(info: Option<&Reply>, client_id: Option<&Reply>) -> Option<Identity>
     Some(Identity { server: run_id(info)?.to_owned(), client_id, product })
 }
 
-/// The first number of the version in the reply to `INFO server`.
-fn major_version(info: &Reply) -> Option<u32> {
-    info.as_text()?.split_once("redis_version:")?.1.split_once('.')?.0.parse().ok()
+/// The first two numbers of the version in the reply to `INFO server`.
+fn version_in(info: &Reply) -> Option<(u32, u32)> {
+    let mut numbers = info.as_text()?.split_once("redis_version:")?.1.split(['.', '\r', '\n']);
+    Some((numbers.next()?.parse().ok()?, numbers.next()?.parse().ok()?))
 }
 
 /// True if this error reply to `PING` does not apply to all commands: `PING` is unavailable, the server rejects writes
