@@ -23,21 +23,27 @@ describe('a silent connection to Valkey 9.1', { concurrency: true }, async () =>
     assert.equal(await client.get('key'), 'value');
   });
 
-  it('continues if the server ignores the rest of a batch after a pause', { skip }, async (t) => {
-    const server = await redisFor(t, { binary });
-    const [proxy] = (await proxiesFor(t, [server])).proxies;
-    const { client, errors } = open(t, proxy, { heartbeatInterval: 100 });
-    const id = await client.client('ID');
+  for (const rules of ['+@all', '+@all -@dangerous']) {
+    it(`gets the replies to a large batch after a pause, with ${rules}`, { skip }, async (t) => {
+      const server = await redisFor(t, { binary, users: [`user app on >secret ~* ${rules}`] });
+      const [proxy] = (await proxiesFor(t, [server])).proxies;
+      const { client, errors } = open(t, proxy, {
+        username: 'app',
+        password: 'secret',
+        heartbeatInterval: 100
+      });
+      const id = await client.client('ID');
 
-    await server.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
-    const lengths = Array.from({ length: 60 }, (_, i) => i + 1);
-    const pushes = lengths.map(() => client.rpush('list', 'v'.repeat(900)));
-    // When the client checks the connection from a second one, its heartbeat waits behind the batch.
-    await pollUntil(() => proxy.accepted > 1);
-    await server.cli('CLIENT', 'UNPAUSE');
+      await server.cli('CLIENT', 'PAUSE', 60_000, 'WRITE');
+      const lengths = Array.from({ length: 60 }, (_, i) => i + 1);
+      const pushes = lengths.map(() => client.rpush('list', 'v'.repeat(900)));
+      // When the client checks the connection from a second one, its heartbeat waits behind the batch.
+      await pollUntil(() => proxy.accepted > 1);
+      await server.cli('CLIENT', 'UNPAUSE');
 
-    assert.deepEqual(await Promise.all(pushes), lengths);
-    assert.equal(await client.client('ID'), id);
-    assert.deepEqual(errors, []);
-  });
+      assert.deepEqual(await Promise.all(pushes), lengths);
+      assert.equal(await client.client('ID'), id);
+      assert.deepEqual(errors, []);
+    });
+  }
 });

@@ -74,12 +74,13 @@ pub(super) async fn wait_until_dead(
         let silence = client.silent_for();
         let lost = connection.stream().tcp_acks().is_some_and(|tcp_acks| tcp_acks.retransmits > 0);
 
+        // After a pause, Valkey may wait for further bytes, while the client holds its next write for a reply.
+        if matches!(activity, Activity::AwaitsInput | Activity::Unknown) && !lost {
+            client.send_probe();
+        }
+
         match activity {
             Activity::Busy | Activity::AwaitsInput => {
-                if activity == Activity::AwaitsInput {
-                    // Any further bytes make Valkey continue, but the next write may be held until it does.
-                    client.send_probe();
-                }
                 on_busy(connection.generation);
                 reached = None;
                 pause = (pause * 2).min(MAX_CHECK_INTERVAL_MS);
