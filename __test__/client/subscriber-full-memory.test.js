@@ -17,7 +17,7 @@ describe('a subscriber on Redis 8.8 with full memory', { concurrency: true }, as
   const { binary, skip } = await namedServer('redis-8.8');
 
   async function setUp(t, options) {
-    const server = await redisFor(t, { binary });
+    const server = await redisFor(t, { binary, users: ['user app on >old >new ~* &* +@all'] });
     const { client, errors } = clientFor(t, { host: server.host, port: server.port }, options);
     await client.subscribe(...CHANNELS);
     await server.cli('CONFIG', 'SET', 'maxmemory', 1);
@@ -47,6 +47,21 @@ describe('a subscriber on Redis 8.8 with full memory', { concurrency: true }, as
       assert.equal(errors.filter(({ code }) => code === 'OOM').length, 1);
     });
   }
+
+  it('reports that a new login has ended its subscriptions, and gets them back', { skip }, async (t) => {
+    let password = 'old';
+    const login = { username: 'app', password: () => password, passwordRefreshInterval: 20 };
+    const { errors, rejections, channels, freeMemory } = await setUp(t, login);
+    password = 'new';
+    await pollUntil(async () => (await rejections()) >= 3);
+    await freeMemory();
+
+    assert.deepEqual(await channels(), new Set(CHANNELS));
+    assert.deepEqual(
+      errors.map(({ code }) => code),
+      ['OOM']
+    );
+  });
 
   it('gets no channel that it has left, or whose subscribe() was rejected', { skip }, async (t) => {
     const { client, rejections, channels, reconnect, freeMemory } = await setUp(t);

@@ -135,10 +135,20 @@ class Subscriber {
       main.requestInternal(name, [name, ...names], FLAGS, this.#deadline, names.length).catch(ignore);
     }
     const reply = send();
-    for (const group of groups) void this.#resend(group, true, group.wanted);
+    for (const group of groups) void this.#resume(group);
     main.batch.flush();
 
     return { reply, names: groups.flatMap(({ kind, wanted }) => [kind, ...namesOf(wanted)]) };
+  }
+
+  /**
+   * Renews suspended subscriptions. If the server's memory is full, messages are lost until a retry succeeds.
+   * @param {Channels} group
+   */
+  async #resume(group) {
+    const errors = await this.#resend(group, true, group.wanted);
+    const outOfMemory = errors.find((error) => error?.code === 'OOM');
+    if (outOfMemory) this.#events.emitError(outOfMemory);
   }
 
   /**
