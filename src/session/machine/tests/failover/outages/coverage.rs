@@ -2,6 +2,9 @@
 
 use std::fmt::{self, Display, Formatter};
 
+/// With fewer seeds, the share of a property depends too much on chance.
+const MIN_SEEDS_FOR_FLOORS: u64 = 100;
+
 /// A part of some time, or of some number of cases.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Share {
@@ -48,6 +51,25 @@ pub struct Coverage {
 }
 
 impl Coverage {
+    /// Fails if a property applies far less often than usual, in a run of this many `seeds`.
+    pub fn check_properties(&self, seeds: u64) {
+        let floors = [
+            ("stays", self.stays, 15),
+            ("follows", self.follows, 8),
+            ("known_limit", self.known_limit, 80),
+            ("known_refusal", self.known_refusal, 80),
+            ("counts_lost", self.counts_lost, 40),
+        ];
+        let rare: Vec<&str> = floors
+            .into_iter()
+            .filter_map(|(name, share, percent)| (share.percent() < percent).then_some(name))
+            .collect();
+        assert!(
+            seeds < MIN_SEEDS_FOR_FLOORS || rare.is_empty(),
+            "these properties apply too rarely: {rare:?}"
+        );
+    }
+
     /// Fails if an exemption is used more often than its cause explains.
     pub fn check_exemptions(&self) {
         let ceilings = [

@@ -59,7 +59,7 @@ struct Schedule<'a> {
     /// then be too low, because the client does not know how all masters are related.
     has_gone_back: bool,
     /// The master has changed twice between two connections of the client, which then counts only the lost writes of
-    /// the minute before its last reply (seed 62456490).
+    /// the minute before its last reply.
     has_missed_master: bool,
     /// The generation of the client's latest connection, and the number of histories when it began.
     last_connection: (Generation, usize),
@@ -234,6 +234,9 @@ fn the_client_makes_progress_through_hours_of_faults() {
             })
         },
     );
-    print!("The seeds {:?} cover {} hours.\n{coverage}", seeds(SEEDS), simulated / HOUR);
+
+    let range = seeds(SEEDS);
+    print!("The seeds {range:?} cover {} hours.\n{coverage}", simulated / HOUR);
+    coverage.check_properties(range.end.saturating_sub(range.start));
     coverage.check_exemptions();
 }

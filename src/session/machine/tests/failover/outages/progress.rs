@@ -34,16 +34,16 @@ const DIAL_MS: Millis = 10_100;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Exemption {
     /// The client began to trust a Sentinel of that deployment while it had no master, but has reconnected to its own
-    /// since (seed 4473).
+    /// since.
     HadNoMaster,
-    /// None of its own Sentinels reported the client's master: they were gone (seed 55), or reported an unreachable
-    /// node (seeds 289 and 62453124). The client's attempt to reach that node can outlast their report (seed 5009116).
+    /// None of its own Sentinels reported the client's master: they were gone, or reported an unreachable
+    /// node. The client's attempt to reach that node can outlast their report (seed 5009116).
     Unreported,
     /// The client has no connection, and does not try its last master, because it takes every Sentinel that answers for
-    /// one of another deployment (seed 424). That can last as long as their master is down (seed 73519176).
+    /// one of another deployment. That can last as long as their master is down (seed 73519176).
     DistrustsAll,
     /// The client returns from another deployment only after a minute, because the unreachable Sentinels that it has
-    /// discovered there count against the majority of its own (seeds 62452000 and 7000657).
+    /// discovered there count against the majority of its own (seed 7000657).
     LateReturn,
     /// The Sentinels have restarted with a lower epoch, and the client first finishes its attempt to reach the hung
     /// master of the higher one (seed 5014597).
