@@ -13,11 +13,11 @@ const CLIENT_IDS = CLIENTS.map(({ id }) => id);
 const USAGE = `usage: npm run bench -- [options]
 
 Without options, measures everything in docs/performance on Node.js 24 and
-rewrites its tables (about five minutes). Partial runs only print their results.
+rewrites its tables (about ten minutes). Partial runs only print their results.
 
   --quick          fewer cases and shorter rounds (about a minute)
   --only REGEX     run the cases whose id matches, including unpublished ones;
-                   --only . runs all of them (about half an hour)
+                   --only . runs all of them (about 45 minutes)
   --growth         measure how cost grows with value size and clients, and extreme loads
   --alpine         compare all clients on musl, as in Alpine, and on glibc, and
                    rewrite only that table (about five minutes, after the builds)

@@ -25,6 +25,16 @@ class Samples {
     return quantile(this.byId.get(id)?.map((sample) => sample[measure]) ?? [], fraction);
   }
 
+  /**
+   * For a cost that only some rounds have, such as a full garbage collection. A median has all or none of it.
+   * @param {string} id
+   * @param {string} measure
+   */
+  mean(id, measure) {
+    const samples = this.byId.get(id) ?? [];
+    return samples.reduce((sum, sample) => sum + sample[measure], 0) / samples.length;
+  }
+
   /** @param {string} id @param {string} other @param {string} measure */
   ratio(id, other, measure) {
     return this.of(id, measure) / this.of(other, measure);

@@ -6,6 +6,8 @@ const { spawnSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
+const { IDLE, cpuOfCall } = require('../../bench/sections/calls');
+const { Samples } = require('../../bench/stats');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { findRedis } = require('../../scripts/servers/redis-binary');
@@ -112,4 +114,19 @@ it('bench --alpine measures each client on both systems, and rewrites only its o
   const [, , glibc, musl, , other, ...theirs] = row.split('|').map((cell) => cell.trim());
   assert.ok(Number(musl) > 10 * Number(glibc) && Number(theirs[1]) > 10 * Number(theirs[0]), row);
   assert.equal(other, 'ioredis 5');
+});
+
+it('a phone call pays its share of the garbage collections, whether few or most rounds have one', () => {
+  const rounds = (...times) => times.map((mainCpu) => ({ mainCpu }));
+  const seen = new Samples(
+    new Map([
+      ['case few', rounds(300, 300, 900)],
+      ['case most', rounds(300, 900, 900)],
+      [`case ${IDLE.id}`, rounds(100, 100, 700)]
+    ])
+  );
+  assert.deepEqual(
+    ['few', 'most'].map((id) => cpuOfCall(seen, 'case', id, 'mainCpu')),
+    [400, 600]
+  );
 });

@@ -5,7 +5,7 @@
 const { CLIENTS, LIBRARIES, LIMIT, OWN } = require('../clients');
 const { SETUPS } = require('../deployments');
 const { decimal, times } = require('../report/format');
-const { IDLE, KEEP_HEAP, SLICES, TYPICAL } = require('./calls');
+const { IDLE, KEEP_HEAP, SLICES, TYPICAL, cpuOfCall, roundsOfCalls, settle } = require('./calls');
 const { PROMPT, PROMPT_ID } = require('./prompts');
 
 /** @import { Run } from '../run' */
@@ -19,14 +19,14 @@ const IN_APP = [
     id: `call-sentinel@${TYPICAL.perSecond}-${TYPICAL.kilobytes}k`,
     title: `phone call through Sentinels, prompt of ${TYPICAL.kilobytes} kB`,
     setup: SETUPS.sentinel,
-    subtractsWorkload: true,
+    isPhoneCall: true,
     load: { workload: 'call', ...TYPICAL, slices: SLICES }
   },
   {
     id: PROMPT_ID,
     title: `prompt of ${PROMPT.kilobytes} kB, parsed and decoded`,
     setup: SETUPS.standalone,
-    subtractsWorkload: false,
+    isPhoneCall: false,
     load: PROMPT
   }
 ];
@@ -84,24 +84,24 @@ function rowOf(title, clients, cost) {
 }
 
 /** @param {Run} run @param {Systems} systems @param {number} rounds @param {typeof IN_APP[0]} appCase */
-async function inApp(run, systems, rounds, { id, title, setup, subtractsWorkload, load }) {
+async function inApp(run, systems, rounds, { id, title, setup, isPhoneCall, load }) {
   const { workload, perSecond, kilobytes, slices } = load;
   const { target, env } = await run.deploy(setup);
-  const clients = subtractsWorkload ? [...LIBRARIES, IDLE] : LIBRARIES;
+  const clients = isPhoneCall ? [...LIBRARIES, IDLE] : LIBRARIES;
   const how = { file: 'calls/worker.js', env, execArgv: KEEP_HEAP };
   const contenders = await openOnEach(run, systems, clients, { target, workload, kilobytes }, how);
+  if (isPhoneCall) await settle(run, contenders, perSecond);
 
   const round = { perSecond, ms: slices * run.flags.slice };
   const seen = await run.compare(id, contenders, ({ ask }) => ask('measure', round), {
-    rounds,
+    rounds: isPhoneCall ? roundsOfCalls(run) : rounds,
     warmUp: false
   });
   await run.clear();
 
-  const cost = costIn(seen);
   /** @type {Cost} */
-  const withoutWorkload = (libc, client) => cost(libc, client) - cost(libc, IDLE.id);
-  return rowOf(title, LIBRARIES, subtractsWorkload ? withoutWorkload : cost);
+  const costOfCall = (libc, client) => cpuOfCall(seen, libc, client, 'processCpu');
+  return rowOf(title, LIBRARIES, isPhoneCall ? costOfCall : costIn(seen));
 }
 
 /** @param {Run} run @param {Systems} systems @param {number} rounds */
@@ -132,7 +132,7 @@ async function alpine(run, systems) {
   run.show(
     'Process CPU on musl and on glibc',
     rows,
-    'The times are for one phone call, one prompt or one command. ' +
+    'The times are for one phone call, one prompt or one command, and that of a phone call is a mean. ' +
       'Phone calls and prompts run in an app like the feature server, and commands in an empty process.'
   );
 }

@@ -28,8 +28,10 @@ const SOCKET = { id: 'socket', label: 'raw socket' };
 /** V8 would shrink the heap of a process that waits for its turn, which a busy app never experiences. */
 const KEEP_HEAP = ['--no-memory-reducer'];
 const SLICES = 4;
-/** This is the most important table, so it gets more rounds than the others. */
-const EXTRA_ROUNDS = 3;
+/** A process can go without a full garbage collection for many rounds, so it needs many to pay its usual share. */
+const EXTRA_ROUNDS = 21;
+/** Full collections are more frequent while V8 adapts the heap to the rate of calls, so that time is not measured. */
+const SETTLING_SLICES = 32;
 /** At the lowest rate, a round is extended to this many calls. */
 const MIN_CALLS = 60;
 
@@ -40,6 +42,34 @@ const MIN_CALLS = 60;
 const nameOf = ({ setup, perSecond, kilobytes }) =>
   `call${setup.id && `-${setup.id}`}@${perSecond}-${kilobytes}k`;
 
+/** @param {Run} run @returns {number} the rounds of a case with phone calls */
+const roundsOfCalls = ({ flags }) => flags.rounds + (flags.quick ? 0 : EXTRA_ROUNDS);
+
+/**
+ * Lets all processes run at their rate before the first round.
+ * @param {Run} run
+ * @param {import('../types').Contender[]} contenders
+ * @param {number} perSecond
+ */
+async function settle({ flags }, contenders, perSecond) {
+  if (flags.quick) return;
+  // A process that fails is reported in its first round.
+  await Promise.allSettled(
+    contenders.map(({ ask }) => ask('measure', { perSecond, ms: SETTLING_SLICES * flags.slice }))
+  );
+}
+
+/**
+ * The total CPU time of a client for each phone call, without that of the workload. The workload's median has no full
+ * garbage collection, so the client pays for all of them.
+ * @param {import('../stats').Samples} seen
+ * @param {string} group what precedes the client in the ids of the samples
+ * @param {string} id
+ * @param {string} clock such as `mainCpu`
+ */
+const cpuOfCall = (seen, group, id, clock) =>
+  seen.mean(`${group} ${id}`, clock) - seen.of(`${group} ${IDLE.id}`, clock);
+
 /** Starts the servers and the processes of one case. @param {Run} run @param {Case} load */
 async function contendersOf(run, load) {
   const { setup, perSecond, kilobytes } = load;
@@ -48,6 +78,8 @@ async function contendersOf(run, load) {
     env,
     execArgv: KEEP_HEAP
   });
+  await settle(run, opened, perSecond);
+
   const ms = Math.max(SLICES * run.flags.slice, (MIN_CALLS * 1000) / perSecond);
   return opened.map(({ id, label, ask }) => ({
     id: `${nameOf(load)} ${id}`,
@@ -61,13 +93,14 @@ async function contendersOf(run, load) {
 async function measure(run, group) {
   const contenders = [];
   for (const load of group) contenders.push(...(await contendersOf(run, load)));
-  const rounds = run.flags.rounds + (run.flags.quick ? 0 : EXTRA_ROUNDS);
+  const rounds = roundsOfCalls(run);
   const seen = await run.compare('calls', contenders, (one) => one.measure(), { rounds, warmUp: false });
   await run.clear();
   return group.map((load) => {
     /** @type {Cost} */
-    const of = (id, what) => seen.of(`${nameOf(load)} ${id}`, what);
-    return [load, (id, what) => of(id, what) - (what.endsWith('Cpu') ? of(IDLE.id, what) : 0)];
+    const cost = (id, what) =>
+      what.endsWith('Cpu') ? cpuOfCall(seen, nameOf(load), id, what) : seen.of(`${nameOf(load)} ${id}`, what);
+    return [load, cost];
   });
 }
 
@@ -142,9 +175,9 @@ async function calls(run) {
     rows,
     `Like the feature server, the app has about ${LIVE_MEGABYTES} MB of live objects, and uses an \`AsyncLocalStorage\`. ` +
       `It handles ${perSecond} phone calls per second, and each call reads an audio prompt of ${kilobytes} kB. ` +
-      'The CPU times are for one phone call, and the latencies (p50 and p99) are for one call of a helper function.',
+      `The CPU times are the mean for one phone call over ${roundsOfCalls(run)} rounds, and the latencies (p50 and p99) are for one call of a helper function.`,
     ['main CPU ratio', 'master CPU ratio']
   );
 }
 
-module.exports = { IDLE, KEEP_HEAP, SLICES, TYPICAL, calls, summary };
+module.exports = { IDLE, KEEP_HEAP, SLICES, TYPICAL, calls, cpuOfCall, roundsOfCalls, settle, summary };

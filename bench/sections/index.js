@@ -56,7 +56,7 @@ async function measureAll(flags) {
   const versions = await describeVersions();
   const where = `Measured on ${date}: ${describeMachine()}. ${versions}.`;
   const exception = flags.only || flags.quick ? ', or of fewer rounds in a slow case' : '';
-  const how = `Each figure is the median of at least ${flags.rounds} rounds${exception}, in which the clients take turns. A round of continuous load lasts ${flags.slice} ms or more.`;
+  const how = `Unless its table says otherwise, each figure is the median of at least ${flags.rounds} rounds${exception}, in which the clients take turns. A round of continuous load lasts ${flags.slice} ms or more.`;
   say(`${where}\n${how}\nRatios without another name are relative to realtimedb-helpers.`);
   for (const section of sections) await section(run).finally(() => run.clear());
 
