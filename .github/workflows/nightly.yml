@@ -219,7 +219,7 @@ jobs:
           if-no-files-found: error
 
   deep:
-    name: ${{ matrix.check }}
+    name: ${{ matrix.check }} (${{ matrix.server }})
     permissions:
       contents: read
     strategy:
@@ -239,6 +239,11 @@ jobs:
           - npm run deep-checks -- asan
           - npm run deep-checks -- binding
           - npm run deep-checks -- valgrind
+        # The Compose file runs this version.
+        server: [redis-8.8]
+        include:
+          - { check: npm run chaos, server: valkey-9.1 }
+          - { check: npm run order, server: valkey-9.1 }
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -251,6 +256,12 @@ jobs:
       - run: |
           sudo apt-get update
           sudo apt-get install --yes --no-install-recommends valgrind
+      - name: Use ${{ matrix.server }}
+        env:
+          SERVER: ${{ matrix.server }}
+        run: |
+          found=$(node scripts/servers/redis-binary.js "$SERVER")
+          echo "REDIS_SERVER_BIN=${found#* }" >> "$GITHUB_ENV"
       - env:
           CHECK: ${{ matrix.check }}
         run: $CHECK
@@ -272,6 +283,12 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
+      - name: Use redis-8.8
+        env:
+          SERVER: redis-8.8
+        run: |
+          found=$(node scripts/servers/redis-binary.js "$SERVER")
+          echo "REDIS_SERVER_BIN=${found#* }" >> "$GITHUB_ENV"
       - env:
           COMMAND: ${{ matrix.command }}
         run: node __test__/changes/sweep.js --only "$COMMAND"
