@@ -25,6 +25,15 @@ it('redis-native failover names a missing or malformed variable', async () => {
   }
 });
 
+/**
+ * If the command cannot pause the writes, Valkey 9 does so instead, but only if it may choose the replica.
+ * @returns {Promise<string[]>} the flags with which the command must pause the writes itself
+ */
+async function withoutCoordination({ master, replicas }) {
+  const major = /valkey_version:(\d+)/.exec(await master.cli('INFO', 'server'))?.[1];
+  return Number(major) >= 9 ? ['--to', at(replicas[0])] : [];
+}
+
 describe('redis-native failover', () => {
   /** @type {import('../../scripts/servers/sentinel-deployment').SentinelDeployment} */
   let deployment;
@@ -96,7 +105,16 @@ describe('redis-native failover', () => {
 
   it('refuses without the permissions, and names them', async () => {
     const app = { JAMBONES_REDIS_SENTINEL_USERNAME: 'app', JAMBONES_REDIS_SENTINEL_PASSWORD: 'app' };
-    await isRefused(/^(?=.*NOPERM.*client).*NOPERM.*config.*credentials of an operator/, ['--yes'], app);
+    const flags = await withoutCoordination(deployment);
+    await isRefused(
+      /^(?=.*NOPERM.*client).*NOPERM.*config.*credentials of an operator/,
+      ['--yes', ...flags],
+      app
+    );
+    if (flags.length === 0) return;
+
+    const { stdout } = await runCommand(['failover', '--dry-run'], { env: { ...deployment.env, ...app } });
+    assert.match(inOneLine(stdout), /Valkey pauses the writes of all clients/);
   });
 
   it('refuses a replica at which the apps would fail, also with --dry-run', async (t) => {
@@ -153,7 +171,8 @@ describe('redis-native failover', () => {
     const own = await sentinelsFor(t, {
       args: renamed.map((name) => `rename-command ${name} my${name}`)
     });
-    const { code, stderr } = await runCommand(['failover', '--yes'], { env: own.env });
+    const flags = await withoutCoordination(own);
+    const { code, stderr } = await runCommand(['failover', '--yes', ...flags], { env: own.env });
     for (const name of renamed) assert.match(inOneLine(stderr), new RegExp(`unknown command .${name}`, 'i'));
     assert.equal(code, 2);
     assert.equal(await writableMaster(own), own.master);
