@@ -1,5 +1,6 @@
 'use strict';
 
+const { setTimeout: sleep } = require('node:timers/promises');
 const { LIVE_MEGABYTES } = require('../calls/app');
 const { LIBRARIES, ORIGINAL, OWN } = require('../clients');
 const { SETUPS } = require('../deployments');
@@ -57,6 +58,8 @@ async function settle({ flags }, contenders, perSecond) {
   await Promise.allSettled(
     contenders.map(({ ask }) => ask('measure', { perSecond, ms: SETTLING_SLICES * flags.slice }))
   );
+  // Work that continues in the background would count as the load of other processes.
+  await sleep(SLICES * flags.slice);
 }
 
 /**
