@@ -199,13 +199,16 @@ impl<'a> World<'a> {
     }
 }
 
-/// Plays `count` seeds and `more`, or only those in `SEED`, and fails with a line for each that breaks a property.
-fn play_seeds(count: u64, more: &[u64], mut play: impl FnMut(u64, &Runtime) -> Result<(), String>) {
+/// Plays `count` seeds and `more`, or only those in `SEED`, and returns a line for each that breaks a property.
+#[must_use]
+fn play_seeds(
+    count: u64,
+    more: &[u64],
+    mut play: impl FnMut(u64, &Runtime) -> Result<(), String>,
+) -> Vec<String> {
     let runtime = Builder::new_current_thread().enable_io().event_interval(1).build().unwrap();
     let _context = runtime.enter();
     let failed = |seed| Some(format!("seed {seed}: {}", play(seed, &runtime).err()?));
     let more = if std::env::var_os("SEED").is_some() { &[] } else { more };
-    let failures: Vec<String> =
-        seeds(count).chain(more.iter().copied()).filter_map(failed).collect();
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    seeds(count).chain(more.iter().copied()).filter_map(failed).collect()
 }

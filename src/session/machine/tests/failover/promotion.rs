@@ -326,11 +326,13 @@ impl<'a> Schedule<'a> {
 
 #[test]
 fn failovers_keep_the_order_of_writes_and_count_every_lost_one() {
-    play_seeds(SEEDS, &[1387, 1824, 2875, 910_655, 924_651, 5_065_233], |seed, runtime| {
+    let regressions = [1387, 1824, 2875, 910_655, 924_651, 5_065_233];
+    let failures = play_seeds(SEEDS, &regressions, |seed, runtime| {
         let mut schedule = Schedule::new(seed, runtime);
         schedule.play().map_err(|why| {
             let Schedule { outcome, second, disturbance, world, .. } = &schedule;
             format!("{why} ({outcome:?}, {second:?}, {} ms, {disturbance:?})", world.setup.latency)
         })
     });
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

@@ -44,7 +44,6 @@ pub struct Coverage {
     pub late_return: Share,
     pub awaits_epoch: Share,
     pub ignores_sentinel: Share,
-    pub ignores_single: Share,
     /// Of the failed writes.
     pub maybe_executed: Share,
     pub overtaken: Share,
@@ -80,7 +79,6 @@ impl Coverage {
             (self.late_return, 300),
             (self.awaits_epoch, 1_000),
             (self.ignores_sentinel, 75),
-            (self.ignores_single, 1_000),
             (self.overtaken, 10_000),
         ];
         for (share, one_in) in ceilings {
@@ -110,8 +108,7 @@ impl Display for Coverage {
             (self.distrusts_all, "seeds with Sentinels may wait, because they trust none"),
             (self.late_return, "seeds with Sentinels may return a minute late"),
             (self.awaits_epoch, "seeds with Sentinels may wait for a hung former master"),
-            (self.ignores_sentinel, "seeds with Sentinels may wait longer, as they ignore one"),
-            (self.ignores_single, "seeds with Sentinels do so, as they ignore a single one"),
+            (self.ignores_sentinel, "seeds with Sentinels wait longer, as they ignore one"),
             (self.maybe_executed, "failed writes need no deadline, because they may have run"),
             (self.overtaken, "failed writes need none, because a later write was in flight"),
         ];

@@ -18,7 +18,7 @@
 //!   twice between two of the client's connections.
 //!
 //! The first two properties have exemptions for known limits of the client, which `Exemption` in [`progress`] lists,
-//! and [`deadlines`] has two more. A run counts the seeds that use each, and fails if there are too many.
+//! and [`deadlines`] has one more. A run counts the seeds that use each, and fails if there are too many.
 
 mod coverage;
 mod deadlines;
@@ -151,8 +151,7 @@ impl<'a> Schedule<'a> {
             self.coverage.distrusts_all.add(1, has_used(Exemption::DistrustsAll));
             self.coverage.awaits_epoch.add(1, has_used(Exemption::AwaitsHigherEpoch));
             self.coverage.late_return.add(1, has_used(Exemption::LateReturn));
-            self.coverage.ignores_sentinel.add(1, self.deadlines.has_ignored_sentinel);
-            self.coverage.ignores_single.add(1, self.deadlines.has_ignored_single_sentinel);
+            self.coverage.ignores_sentinel.add(1, self.deadlines.has_needed_exemption);
         }
         if self.has_missed_master { Ok(()) } else { count }
     }
@@ -163,8 +162,7 @@ impl<'a> Schedule<'a> {
         let next_step = (self.world.now / step + 1) * step;
         let now =
             self.world.next_event().min(next_step).min(self.next_write.max(self.world.now + 1));
-        let has_turned_away = self.world.last_node != self.master || self.progress.trusts_stranger;
-        self.deadlines.pass_time(&self.world, has_turned_away, now, self.coverage);
+        self.deadlines.pass_time(&self.world, now, self.coverage);
         if !self.faults.is_empty() {
             self.progress.count_time(&self.world, now - self.world.now, self.coverage);
         }
@@ -217,15 +215,18 @@ impl<'a> Schedule<'a> {
 #[expect(clippy::print_stdout, reason = "a long run reports how much it has covered")]
 fn the_client_makes_progress_through_hours_of_faults() {
     let mut simulated = 0;
-    let mut coverage = Coverage::default();
-    play_seeds(
+    let range = seeds(SEEDS);
+    // Many regression seeds were chosen because they need an exemption, so they say nothing about its share.
+    let (mut coverage, mut of_regressions) = (Coverage::default(), Coverage::default());
+    let failures = play_seeds(
         SEEDS,
         &[
             911_095, 916_282, 3_001_310, 5_006_312, 5_006_320, 5_009_116, 5_014_597, 5_017_219,
-            7_000_657, 7_300_800, 73_519_176,
+            7_000_657, 7_300_800, 59_475_840, 73_519_176,
         ],
         |seed, runtime| {
-            let mut schedule = Schedule::new(seed, runtime, &mut coverage);
+            let totals = if range.contains(&seed) { &mut coverage } else { &mut of_regressions };
+            let mut schedule = Schedule::new(seed, runtime, totals);
             let result = schedule.play();
             simulated += schedule.world.now;
             result.map_err(|why| {
@@ -235,8 +236,8 @@ fn the_client_makes_progress_through_hours_of_faults() {
         },
     );
 
-    let range = seeds(SEEDS);
     print!("The seeds {range:?} cover {} hours.\n{coverage}", simulated / HOUR);
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
     coverage.check_properties(range.end.saturating_sub(range.start));
     coverage.check_exemptions();
 }

@@ -57,7 +57,7 @@ pub struct Progress {
     /// The last connection has led to another deployment.
     has_left: bool,
     /// The client trusts a Sentinel of another deployment, and this exemption applied when it began to.
-    pub trusts_stranger: bool,
+    trusts_stranger: bool,
     exemption: Option<Exemption>,
     /// When none of its own Sentinels last reported the client's master.
     unreported_at: Option<Millis>,
