@@ -6,12 +6,12 @@ const { execFileSync } = require('node:child_process');
 const { once } = require('node:events');
 const { beforeEach, describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { condaServer } = require('../../scripts/servers/conda-forge');
 const { startDelayProxy } = require('../../scripts/servers/delay-proxy');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { pollUntil } = require('../support/poll-until');
 const { replaceConnections } = require('../support/replace-connections');
 const { clientFor, withClient } = require('../support/fixtures');
+const { namedServer } = require('../support/named-server');
 const { HANDSHAKE_REPLIES, mockServerFor } = require('../support/mock-server');
 
 describe('a blocking command', () => {
@@ -292,8 +292,8 @@ describe('WAIT', () => {
     for (const channels of ['allchannels', 'resetchannels'])
       it(`covers ${what}, with ${channels}`, async (t) => {
         // From Redis 7.2 on, WAIT covers only the writes of its own connection.
-        const binary = await condaServer('redis-8.8').catch((error) => error);
-        if (binary instanceof Error) return t.skip(`needs Redis 8.8: ${binary.message}`);
+        const { binary, skip } = await namedServer('redis-8.8');
+        if (skip) return t.skip(skip);
         const master = await startRedis({ binary, users: [`app on >secret ~* ${channels} +@all`] });
         const replica = await startRedis({ binary, replicaOf: { host: master.host, port: master.port } });
         const client = new Redis({

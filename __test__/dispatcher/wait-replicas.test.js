@@ -5,8 +5,8 @@ const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { inspect } = require('node:util');
-const { condaServer } = require('../../scripts/servers/conda-forge');
 const { clientFor, redisFor, sentinelsFor } = require('../support/fixtures');
+const { namedServer } = require('../support/named-server');
 const { ours } = require('../support/implementations');
 const { pollUntil } = require('../support/poll-until');
 const { RecordingLogger } = require('../support/recording-logger');
@@ -157,8 +157,8 @@ describe('waitReplicas', { concurrency: true }, () => {
   });
 
   it('covers a write that changes nothing, for the documented user on Redis 8', async (t) => {
-    const binary = await condaServer('redis-8.8').catch((error) => error);
-    if (binary instanceof Error) return t.skip(`needs Redis 8.8: ${binary.message}`);
+    const { binary, skip } = await namedServer('redis-8.8');
+    if (skip) return t.skip(skip);
     const deployment = await sentinelsFor(t, {
       binary,
       settings: 'documented',

@@ -6,8 +6,8 @@
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const createHelpers = require('../..');
-const { condaServer } = require('../../scripts/servers/conda-forge');
 const { redisFor } = require('../support/fixtures');
+const { namedServer } = require('../support/named-server');
 const { RecordingLogger } = require('../support/recording-logger');
 const { REFUSALS } = require('../support/write-refusals');
 
@@ -23,8 +23,8 @@ const POP = ['retrieveFromSortedSet', 'q'];
 
 for (const [code, refuseWrites] of Object.entries(REFUSALS)) {
   it(`on Redis 6.2, the helpers' scripts fail with the code ${code}, and an app's script as before`, async (t) => {
-    const binary = await condaServer('redis-6.2').catch((error) => error);
-    if (binary instanceof Error) return t.skip(`needs Redis 6.2: ${binary.message}`);
+    const { binary, skip } = await namedServer('redis-6.2');
+    if (skip) return t.skip(skip);
     const server = await redisFor(t, { binary, args: ['save 3600 1'] });
     const logger = new RecordingLogger();
     const { client, ...helpers } = createHelpers(
