@@ -33,6 +33,8 @@ const SLICES = 4;
 const EXTRA_ROUNDS = 21;
 /** Full collections are more frequent while V8 adapts the heap to the rate of calls, so that time is not measured. */
 const SETTLING_SLICES = 32;
+/** With a long `--slice`, a worker that settles would otherwise count as stuck. */
+const MAX_SETTLING_MS = 8_000;
 /** At the lowest rate, a round is extended to this many calls. */
 const MIN_CALLS = 60;
 
@@ -54,10 +56,9 @@ const roundsOfCalls = ({ flags }) => flags.rounds + (flags.quick ? 0 : EXTRA_ROU
  */
 async function settle({ flags }, contenders, perSecond) {
   if (flags.quick) return;
+  const ms = Math.min(SETTLING_SLICES * flags.slice, MAX_SETTLING_MS);
   // A process that fails is reported in its first round.
-  await Promise.allSettled(
-    contenders.map(({ ask }) => ask('measure', { perSecond, ms: SETTLING_SLICES * flags.slice }))
-  );
+  await Promise.allSettled(contenders.map(({ ask }) => ask('measure', { perSecond, ms })));
   // Work that continues in the background would count as the load of other processes.
   await sleep(SLICES * flags.slice);
 }
