@@ -85,7 +85,10 @@ class SentinelGroup {
       const [role] = await node.cli('ROLE');
       return role === 'master' ? undefined : `the new master on ${node.port} says it is a ${role}`;
     };
-    await pollUntilNo(complaint, { timeout, what: `no new master of ${this.name}` });
+    await pollUntilNo(complaint, { timeout, what: `no new master of ${this.name}` }).catch((error) => {
+      const logs = this.sentinels.map((one) => `End of the log of Sentinel ${one.port}:\n${one.logTail()}`);
+      throw new Error([error.message, ...logs].join('\n'));
+    });
     return /** @type {RedisServer} */ (/** @type {unknown} */ (node));
   }
 
