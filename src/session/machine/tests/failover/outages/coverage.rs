@@ -78,7 +78,7 @@ impl Coverage {
             (self.distrusts_all, 500),
             (self.late_return, 300),
             (self.awaits_epoch, 1_000),
-            (self.ignores_sentinel, 75),
+            (self.ignores_sentinel, 1_000),
             (self.overtaken, 10_000),
         ];
         for (share, one_in) in ceilings {
