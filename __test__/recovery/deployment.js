@@ -46,6 +46,9 @@ const waitFor = (what, complaint, timeout = 90_000) => pollUntilNo(complaint, { 
 /** @param {RedisServer} node */
 const isLinked = async (node) => (await node.cli('ROLE'))[3] === 'connected';
 
+/** A node refuses SAVE while it writes a snapshot for a replica. @param {RedisServer} node */
+const save = (node) => waitFor('no snapshot', () => node.cli('SAVE').then(() => undefined));
+
 /** @param {RedisServer} node @returns {Promise<string[]>} */
 const writesOn = (node) => node.cli('LRANGE', WRITES, 0, -1);
 
@@ -243,6 +246,7 @@ exports.copiesOf = copiesOf;
 exports.end = end;
 exports.eraseDisk = eraseDisk;
 exports.isLinked = isLinked;
+exports.save = save;
 exports.start = start;
 exports.waitFor = waitFor;
 exports.writesOn = writesOn;

@@ -4,7 +4,7 @@
 
 const fs = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { NAME, end, isLinked, start, waitFor, writesOn } = require('./deployment');
+const { NAME, end, isLinked, save, start, waitFor, writesOn } = require('./deployment');
 
 /** @typedef {import('./deployment').Deployment} Deployment */
 /** @typedef {import('./deployment').Host} Host */
@@ -73,7 +73,7 @@ class History {
   async work() {
     const { deployment } = this;
     await deployment.write(this.master.node);
-    for (const { node } of deployment.hosts) if (this.random(3) === 0 && node.alive) await node.cli('SAVE');
+    for (const { node } of deployment.hosts) if (this.random(3) === 0 && node.alive) await save(node);
     await sleep(FILE_TIME_STEP_MS);
     await deployment.write(this.master.node);
   }

@@ -5,7 +5,7 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { TOOLS_USER } = require('../../scripts/servers/server-config');
-const { RDB, end, eraseDisk, start, waitFor } = require('./deployment');
+const { RDB, end, eraseDisk, save, start, waitFor } = require('./deployment');
 
 /** @import { Host } from './deployment' */
 /** @import { History } from './history' */
@@ -28,7 +28,7 @@ const stopSentinels = (...hosts) => Promise.all(hosts.map(({ sentinel }) => end(
 /** @type {(history: History, master: Host) => Promise<void>} */
 async function crashWithOldSnapshot({ deployment }, { node }) {
   await deployment.write(node);
-  await node.cli('SAVE');
+  await save(node);
   await deployment.write(node);
   await end(node, 'SIGKILL');
 }
@@ -116,7 +116,7 @@ const SCENARIOS = {
     async play(history, [a, b, c]) {
       await stopNodes(b, c);
       await history.work();
-      await a.node.cli('SAVE');
+      await save(a.node);
       await a.node.cli('FLUSHDB');
       await stopSentinels(a, b, c);
     }
