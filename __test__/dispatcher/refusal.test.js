@@ -9,6 +9,7 @@ const { after, afterEach, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { clientGroup } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
+const { isServerOlderThan } = require('../support/server-version');
 const { encodeReply, mockServerFor } = require('../support/mock-server');
 
 describe('an error reply that means that the command was not executed', () => {
@@ -61,10 +62,12 @@ describe('an error reply that means that the command was not executed', () => {
   it('causes a retry of EVAL if it comes from the server, and is returned at the deadline', async () => {
     await follow();
     const client = create({ host: replica.host, port: replica.port, commandDeadline: 500 });
+    // Redis 6 wraps the errors of a script in a message that begins with ERR.
+    const expectedCode = (await isServerOlderThan('7')) ? 'ERR' : 'READONLY';
     const refused = client.eval("return redis.call('INCR', KEYS[1])", 1, 'n');
     await assert.rejects(refused, ({ code, message }) => {
       assert.match(message, /READONLY You can't write against a read only replica/);
-      assert.equal(code, 'READONLY');
+      assert.equal(code, expectedCode);
       // Applications show messages to their own users.
       return !message.includes(replica.host);
     });

@@ -278,7 +278,9 @@ describe('the log and doctor both name the cause', { concurrency: 2 }, async () 
     });
     await startApp(t, as('app')).line(/NOPERM.*'set'/);
     const denied = /denies the user app commands that the apps need: SET/;
-    await assertDoctorReports(as('operator'), isRedis6 ? /operator's credentials.* not tested/ : denied);
+    // Redis 6 has no ACL DRYRUN. Doctor's warning about that follows the one about a loss of data.
+    const report = await assertDoctorReports(as('operator'), isRedis6 ? /has no persistence/ : denied);
+    if (isRedis6) assert.match(report, /WARNING +doctor ran with the operator's credentials.* not tested/);
     const lines = Object.entries(as('app')).map((entry) => entry.join('='));
     fs.writeFileSync(path.join(master.dir, 'app.env'), lines.join('\n'));
     await assertDoctorReports(as('operator'), denied, master.dir);

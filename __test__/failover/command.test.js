@@ -13,6 +13,12 @@ const { sentinelsFor } = require('../support/fixtures');
 const { inOneLine, runCommand } = require('../support/run-command');
 const { at, writableMaster } = require('./command-checks');
 
+/** Redis 6 cannot deny a single subcommand, so these rules allow the others. */
+const WITHOUT_MASTER_ADDRESS = 'ckquorum failover info-cache master masters myid replicas sentinels'.replace(
+  /\S+/g,
+  '+sentinel|$&'
+);
+
 it('redis-native failover names a missing or malformed variable', async () => {
   const malformed = { JAMBONES_REDIS_SENTINELS: 'a:x', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'm' };
   for (const [env, reason] of [
@@ -45,7 +51,7 @@ describe('redis-native failover', () => {
       // A paused replica does not reply to the Sentinels, and must not count as down before the command examines it.
       downAfter: 30_000,
       failoverTimeout: 3000,
-      sentinelUsers: ['blind on >blind &* +@all -sentinel|get-master-addr-by-name'],
+      sentinelUsers: [`blind on >blind &* +@all -sentinel ${WITHOUT_MASTER_ADDRESS}`],
       users: ['app on >app ~* &* +@all -@dangerous +role +info']
     });
   });

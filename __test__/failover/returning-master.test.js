@@ -10,6 +10,7 @@ const createHelpers = require('../..');
 const { SHORT_PERIODS, proxiesFor, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
+const { isServerOlderThan } = require('../support/server-version');
 
 /**
  * Stops the master. The Sentinel cannot reach its quorum, so each test decides whether a failover follows.
@@ -73,6 +74,9 @@ describe('a master that returns while it may be replaced', { concurrency: true }
   });
 
   it('gets no waiting write if the first attempt to reconnect is slow, and a failover follows', async (t) => {
+    // While the master is down, a Sentinel promotes no replica whose last INFO is more than five seconds old.
+    if (await isServerOlderThan('7'))
+      return t.skip("not applicable: Redis 6 cannot shorten a Sentinel's INFO period");
     const { deployment, helpers, returns } = await masterAway(t, { retryStrategy: () => 5_000 });
     const written = helpers.client.withOptions({ deadline: 30_000 }).incr('calls');
 

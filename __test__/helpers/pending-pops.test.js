@@ -12,6 +12,7 @@ const { HISTORIES } = require('../support/client-histories');
 const { redisFor } = require('../support/fixtures');
 const { LONG } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
+const { isServerOlderThan } = require('../support/server-version');
 const { untilLate } = require('../support/until-late');
 
 /** Each function starts a fault, and returns a function that ends it. */
@@ -30,6 +31,9 @@ const FAULTS = {
     return () => server.cli('CONFIG', 'SET', 'min-replicas-to-write', 0);
   }
 };
+
+const ignoresMinReplicas = () => isServerOlderThan('6.2.7');
+const NO_REFUSAL = 'not applicable: before Redis 6.2.7, min-replicas-to-write does not apply to scripts';
 
 async function setUp(t, callers, options, { logger, history } = {}) {
   const server = await redisFor(t);
@@ -52,6 +56,7 @@ describe('in an outage', { concurrency: true }, () => {
   for (const [client, history] of Object.entries(HISTORIES)) {
     for (const [title, begin] of Object.entries(FAULTS)) {
       it(`for ${client}: after ${title}, only the newest call has taken a caller`, async (t) => {
+        if (title === 'refused writes' && (await ignoresMinReplicas())) return t.skip(NO_REFUSAL);
         const app = await setUp(t, 'abcd', {}, { history });
         await app.addToSortedSet('other', 'z');
         const askForOne = () => app.retrieveByPatternSortedSet('other', '*z');
@@ -67,6 +72,7 @@ describe('in an outage', { concurrency: true }, () => {
       });
 
       it(`for ${client}: after ${title}, calls that start together get their callers in order`, async (t) => {
+        if (title === 'refused writes' && (await ignoresMinReplicas())) return t.skip(NO_REFUSAL);
         const app = await setUp(t, 'abcde', {}, { history });
         const end = await begin(app);
         const abandoned = together(2, app.pop);
@@ -124,6 +130,7 @@ describe('in an outage', { concurrency: true }, () => {
   });
 
   it('a call outlasts the deadline of the request that it has joined', async (t) => {
+    if (await ignoresMinReplicas()) return t.skip(NO_REFUSAL);
     const app = await setUp(t, 'ab', { commandDeadline: 6000 });
     const end = await FAULTS['refused writes'](app);
     app.pop();
@@ -164,6 +171,7 @@ describe('in an outage', { concurrency: true }, () => {
   });
 
   it('a refusal before the deadline gives a call no shorter deadline', async (t) => {
+    if (await ignoresMinReplicas()) return t.skip(NO_REFUSAL);
     const app = await setUp(t, 'a');
     const end = await FAULTS['refused writes'](app);
     app.pop();
@@ -177,6 +185,7 @@ describe('in an outage', { concurrency: true }, () => {
   });
 
   it('a refusal before the deadline gives a call no longer deadline', LONG, async (t) => {
+    if (await ignoresMinReplicas()) return t.skip(NO_REFUSAL);
     const app = await setUp(t, 'a');
     await FAULTS['refused writes'](app);
     app.pop();
@@ -189,6 +198,7 @@ describe('in an outage', { concurrency: true }, () => {
   });
 
   it('a call waits for a connection although the joined request has expired', LONG, async (t) => {
+    if (await ignoresMinReplicas()) return t.skip(NO_REFUSAL);
     const app = await setUp(t, 'ab');
     const endRefusals = await FAULTS['refused writes'](app);
     app.pop();

@@ -324,7 +324,7 @@ describe('the example', { concurrency: 4 }, () => {
       sentinels: 1,
       quorum: 1,
       tls: { ca: files.ca, ...files.server },
-      users: ['user app on >app-password ~* +@all -@dangerous +role +info'],
+      users: ['user app on >app-password ~* +@all -@dangerous +role +info +client|id'],
       sentinelUsers: ['user app on >sentinel-app-password &* +@all']
     });
     t.after(() => deployment.stop());
