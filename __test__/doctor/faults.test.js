@@ -15,7 +15,6 @@ const { describe, it } = require('node:test');
 const { faketime } = require('../../scripts/test-runner/downloads');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
-const { findRedis } = require('../../scripts/servers/redis-binary');
 const { connectResp } = require('../../scripts/servers/resp-client');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { proxiesFor, redisFor, sentinelsFor } = require('../support/fixtures');
@@ -23,6 +22,7 @@ const { startApp } = require('../support/logging-app');
 const { LONG, unlessLongRun } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
 const { inOneLine, runCommand } = require('../support/run-command');
+const { isServerOlderThan } = require('../support/server-version');
 
 const onLinux = { skip: process.platform !== 'linux' };
 const certificates = makeCertificates(temporaryFolder('faults-'));
@@ -67,7 +67,7 @@ async function reload(server, master = server) {
 }
 
 describe('the log and doctor both name the cause', { concurrency: 2 }, async () => {
-  const isRedis6 = (await findRedis()).version.startsWith('6');
+  const isRedis6 = await isServerOlderThan('7');
   const slowly = {
     skip: isRedis6 && 'not applicable to Redis 6, which does not reply while it loads slowly'
   };

@@ -3,9 +3,9 @@
 // One seed of `npm run recovery`: a history, doctor's advice, and the data that is left after following it.
 
 const assert = require('node:assert/strict');
-const { findRedis } = require('../../scripts/servers/redis-binary');
 const { seeded } = require('../../scripts/servers/seeded');
 const { examine } = require('../support/examine');
+const { isServerOlderThan } = require('../support/server-version');
 const { Deployment, NOTICE_MS, copiesOf, waitFor, writesOn } = require('./deployment');
 const { History } = require('./history');
 const { WAYS, restoreCopy } = require('./operator');
@@ -75,7 +75,7 @@ async function findCopy(deployment, writes) {
  */
 async function defeatsChoice(held, { deployment, hasMasterRestarted }) {
   // A master of Redis 6.2 begins again with the offset 0. A later one would have lost writes, so the data would diverge.
-  const resetsOffset = (await findRedis()).version.startsWith('6.') && !deployment.shape.appendOnly;
+  const resetsOffset = (await isServerOlderThan('7')) && !deployment.shape.appendOnly;
   return !held.every((writes) => contains(held[0], writes)) || (hasMasterRestarted && resetsOffset);
 }
 

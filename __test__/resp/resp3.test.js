@@ -5,8 +5,8 @@ const { once } = require('node:events');
 const { after, before, describe, it } = require('node:test');
 const Ioredis6 = require('ioredis-6');
 const { Redis } = require('../..');
-const { findRedis } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
+const { allowDebug } = require('../support/busy-server');
 const { clientFor } = require('../support/fixtures');
 
 describe('protocol: 3', () => {
@@ -14,9 +14,7 @@ describe('protocol: 3', () => {
   let options;
 
   before(async () => {
-    const { version } = await findRedis();
-    const args = Number.parseInt(version, 10) >= 7 ? ['enable-debug-command yes'] : [];
-    server = await startRedis({ args });
+    server = await startRedis({ args: await allowDebug() });
     options = { host: server.host, port: server.port, protocol: 3 };
   });
   after(() => server.stop());

@@ -2,7 +2,7 @@
 
 // Two ways to keep a server busy. A script cannot wait for TIME, which Redis 8 and Valkey stop until they reply BUSY.
 
-const { findRedis } = require('../../scripts/servers/redis-binary');
+const { isServerOlderThan } = require('./server-version');
 
 /** @param {number} ms @returns {string} a script that uses this much CPU time, and returns `done` */
 const slowScript = (ms) => `
@@ -16,8 +16,7 @@ const slowScript = (ms) => `
 
 /** @returns {Promise<string[]>} the settings that allow DEBUG, which servers before Redis 7 do by default */
 async function allowDebug() {
-  const { version } = await findRedis();
-  return Number.parseInt(version, 10) >= 7 ? ['enable-debug-command yes'] : [];
+  return (await isServerOlderThan('7')) ? [] : ['enable-debug-command yes'];
 }
 
 module.exports = { allowDebug, slowScript };
