@@ -1,11 +1,13 @@
 //! The push messages and the subscriptions of one connection.
 
-use crate::resp::{Mark, Reply, Tape};
+use crate::resp::{Decoder, Mark, Reply, Tape};
 
 /// Holds frames that may be push messages. Only a complete frame shows whether it is a reply.
 #[derive(Default)]
 pub struct Messages {
     pub tape: Tape,
+    /// Frames have their own decoder, because a push message can interrupt a reply.
+    pub decoder: Decoder,
     /// Where the current frame begins.
     pub frame: Option<Mark>,
     /// The numbers of subscriptions on this connection: to channels and patterns, and to sharded channels.

@@ -61,6 +61,7 @@ pub struct Inbox {
     generation: u64,
     /// The bytes of an incomplete line, which precede the next read.
     kept: Vec<u8>,
+    /// Decodes the replies that cannot be mistaken for a push message.
     decoder: Decoder,
     shapes: Shapes,
     /// The requests whose replies come next.
@@ -180,7 +181,8 @@ impl Inbox {
         }
 
         let awaits_probe = self.current.as_ref().is_some_and(|current| current.missing == 0);
-        self.is_probe_apart |= awaits_probe && input.is_empty() && !self.decoder.is_mid_reply();
+        let is_mid_frame = self.decoder.is_mid_reply() || self.messages.decoder.is_mid_reply();
+        self.is_probe_apart |= awaits_probe && input.is_empty() && !is_mid_frame;
         self.kept.clear();
         self.kept.extend_from_slice(input);
         Ok(())

@@ -17,13 +17,17 @@ impl Inbox {
         if self.messages.frame.is_some() || client.is_monitor() {
             return true;
         }
-        if self.decoder.is_mid_reply() {
-            return false;
-        }
-        if client.protocol == ProtocolMode::Resp3 && next == b'>' {
+
+        // Older servers also send a push message between the elements of a reply, without counting it as one. Redis 7.0
+        // does so if a transaction publishes to a channel of its own connection, and Redis 6.2.6 with invalidations.
+        if client.protocol == ProtocolMode::Resp3 && next == b'>' && !self.decoder.is_mid_text() {
             self.messages.are_marked = true;
             return true;
         }
+        if self.decoder.is_mid_reply() {
+            return false;
+        }
+
         let has_unmarked_messages = self.messages.are_subscribed() && !self.messages.are_marked;
         has_unmarked_messages || self.awaits_confirmation(client)
     }
@@ -39,15 +43,15 @@ impl Inbox {
         client: &Client,
         input: &[u8],
     ) -> Result<usize, ReadError> {
-        let tape = &mut self.messages.tape;
-        let start = *self.messages.frame.get_or_insert_with(|| {
+        let Messages { tape, decoder, frame, .. } = &mut self.messages;
+        let start = *frame.get_or_insert_with(|| {
             let start = tape.mark();
             tape.push_id(PUSH_ID);
             start
         });
 
-        let is_error = !self.decoder.is_mid_reply() && input[0] == b'-';
-        let used = match self.decoder.decode(input, true, tape)? {
+        let is_error = !decoder.is_mid_reply() && input[0] == b'-';
+        let used = match decoder.decode(input, true, tape)? {
             Progress::Partial(used) => return Ok(used),
             Progress::Complete(used) => used,
         };
@@ -96,11 +100,11 @@ impl Inbox {
 
     /// Passes complete messages to the client.
     pub(super) fn deliver_messages(&mut self, client: &Client) {
-        let Messages { tape, frame, .. } = &mut self.messages;
+        let Messages { tape, decoder, frame, .. } = &mut self.messages;
         let mut rest = Tape::default();
         if let Some(start) = frame {
             tape.split_off(*start, &mut rest);
-            self.decoder.moved(*start);
+            decoder.moved(*start);
             *start = Mark::default();
         }
         if !tape.is_empty() {

@@ -53,6 +53,11 @@ impl Decoder {
         self.started
     }
 
+    /// True while a string has begun and not ended, so that the next byte is not the type of an element.
+    pub fn is_mid_text(&self) -> bool {
+        self.text.is_some()
+    }
+
     /// Notes that the contents of the tape from `start` on were moved to the front of another tape.
     pub fn moved(&mut self, start: Mark) {
         self.begin = self.begin.since(start);
@@ -64,6 +69,9 @@ impl Decoder {
     /// Reads as much of one reply as `input` holds and appends its tokens to `tape`.
     ///
     /// With `as_bytes`, bulk strings are kept as bytes instead of text.
+    ///
+    /// It stops before a push message within the reply, so that the caller can give that to another decoder. If the
+    /// caller passes it to this one, it counts as an element.
     pub fn decode(
         &mut self,
         input: &[u8],
@@ -103,7 +111,9 @@ impl Decoder {
                 return Ok(Progress::Complete(at));
             }
 
-            if self.text.is_some() && at == input.len() {
+            let must_stop =
+                if self.is_mid_text() { at == input.len() } else { input.get(at) == Some(&b'>') };
+            if must_stop {
                 return Ok(Progress::Partial(at));
             }
         }

@@ -42,6 +42,17 @@ fn reads_every_resp2_type() {
 }
 
 #[test]
+fn stops_before_a_push_message_within_a_reply() {
+    let (mut decoder, mut tape) = (Decoder::default(), Tape::default());
+    let head = b"*2\r\n$1\r\n>\r\n";
+    let input = [head.as_slice(), b">1\r\n+push\r\n:2\r\n"].concat();
+
+    assert_eq!(decoder.decode(&input, false, &mut tape), Ok(Progress::Partial(head.len())));
+    assert_eq!(decoder.decode(b":2\r\n", false, &mut tape), Ok(Progress::Complete(4)));
+    assert_eq!(read_reply(&tape), Reply::Array(vec![Reply::Text(">".into()), Reply::Integer(2)]));
+}
+
+#[test]
 fn reads_resp3_types_and_drops_attributes() {
     assert_eq!(reply(b"#t\r\n"), Reply::Boolean(true));
     assert_eq!(reply(b",1.5\r\n"), Reply::Double("1.5".into()));
