@@ -55,8 +55,10 @@ describe('no set of features changes the result of a program', { concurrency: tr
   });
   after(() => pool.stop());
 
-  for (const [program, { rule, isSlow }] of Object.entries(PROGRAMS)) {
-    it(`${program}: ${rule}`, { skip: isSlow && unlessLongRun }, async () => {
+  for (const [program, { rule, isSlow, unless }] of Object.entries(PROGRAMS)) {
+    it(`${program}: ${rule}`, { skip: isSlow && unlessLongRun }, async (t) => {
+      const reason = await unless?.();
+      if (reason) return t.skip(reason);
       const failure = await findFailure(program, setsFor(program, CHOICE), pool.run, CHOICE.seed);
       if (failure !== undefined) assert.fail(failure);
     });

@@ -61,7 +61,8 @@ async function main() {
   const run = (...job) => pool.run(...job).finally(() => totals.runs++);
   const check = async (/** @type {string} */ program) => {
     const allowed = featuresFor(program, client);
-    const isUnsupported = client === 'ioredis' && PROGRAMS[program].isOwn;
+    const { isOwn, unless } = PROGRAMS[program];
+    const isUnsupported = (client === 'ioredis' && isOwn) || (await unless?.());
     if (isUnsupported || (given && !given.every((name) => allowed.includes(name)))) return totals.skipped++;
     const sets = seeds.flatMap((seed) =>
       given ? [given] : setsFor(program, { seed, size: size ?? SIZES[seed % SIZES.length], client })

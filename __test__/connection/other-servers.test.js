@@ -108,18 +108,24 @@ describe('a data node', () => {
     assert.deepEqual(warnings, []);
   });
 
+  /** Only RESP3 lets a subscriber send other commands. */
+  async function assertResp3(client) {
+    await client.subscribe('news');
+    assert.equal(await client.echo('text'), 'text');
+  }
+  const assertNamed = async (client) => assert.match(await client.client('INFO'), /name=mine/);
   const REQUESTED = {
-    hello: [{ protocol: 3 }, /resp=3/, /HELLO: .*remove the option protocol/],
-    'client setname': [{ connectionName: 'mine' }, /name=mine/, /SETNAME: .*option connectionName/]
+    hello: [{ protocol: 3 }, assertResp3, /HELLO: .*remove the option protocol/],
+    'client setname': [{ connectionName: 'mine' }, assertNamed, /SETNAME: .*option connectionName/]
   };
-  for (const [name, [options, effect, cause]] of Object.entries(REQUESTED)) {
+  for (const [name, [options, assertEffect, cause]] of Object.entries(REQUESTED)) {
     it(`does not connect without ${name} if connections are closed only at it`, async (t) => {
       const { client, errors, warnings } = connect({
         ...(await cutAt(t, name, 4)),
         password: 'hunter2',
         ...options
       });
-      assert.match(await client.client('INFO'), effect);
+      await assertEffect(client);
       assert.match(errors.join(), cause);
       assert.deepEqual(warnings, []);
     });

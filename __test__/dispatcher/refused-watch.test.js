@@ -7,6 +7,7 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { clientFor, redisFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
+const { isServerOlderThan } = require('../support/server-version');
 
 const FILL = "for i = 1, 3000 do redis.call('SET', i, string.rep('x', 2000)) end";
 
@@ -33,6 +34,8 @@ const REFUSALS = {
 describe('a watched transaction', { concurrency: true }, () => {
   for (const [code, refuse] of Object.entries(REFUSALS)) {
     it(`returns null at first, and fails if ${code} lasts`, { timeout: 45_000 }, async (t) => {
+      if (code === 'LOADING' && (await isServerOlderThan('7')))
+        return t.skip('not applicable: Redis 6 cannot be made to reply often while it loads');
       const server = await redisFor(t);
       const { client } = clientFor(t, { host: server.host, port: server.port });
       await client.ping();

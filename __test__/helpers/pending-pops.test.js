@@ -12,7 +12,7 @@ const { HISTORIES } = require('../support/client-histories');
 const { redisFor } = require('../support/fixtures');
 const { LONG } = require('../support/long-tests');
 const { pollUntil } = require('../support/poll-until');
-const { isServerOlderThan } = require('../support/server-version');
+const { unlessScriptsNeedReplicas } = require('../support/server-version');
 const { untilLate } = require('../support/until-late');
 
 /** Each function starts a fault, and returns a function that ends it. */
@@ -32,9 +32,6 @@ const FAULTS = {
   }
 };
 
-const ignoresMinReplicas = () => isServerOlderThan('6.2.7');
-const NO_REFUSAL = 'not applicable: before Redis 6.2.7, min-replicas-to-write does not apply to scripts';
-
 async function setUp(t, callers, options, { logger, history } = {}) {
   const server = await redisFor(t);
   const proxy = await startProxy({ target: server });
@@ -52,11 +49,14 @@ async function setUp(t, callers, options, { logger, history } = {}) {
 
 const together = (count, call) => Promise.all(Array.from({ length: count }, call));
 
-describe('in an outage', { concurrency: true }, () => {
+describe('in an outage', { concurrency: true }, async () => {
+  const noRefusal = await unlessScriptsNeedReplicas();
+
   for (const [client, history] of Object.entries(HISTORIES)) {
     for (const [title, begin] of Object.entries(FAULTS)) {
-      it(`for ${client}: after ${title}, only the newest call has taken a caller`, async (t) => {
-        if (title === 'refused writes' && (await ignoresMinReplicas())) return t.skip(NO_REFUSAL);
+      const skip = title === 'refused writes' && noRefusal;
+
+      it(`for ${client}: after ${title}, only the newest call has taken a caller`, { skip }, async (t) => {
         const app = await setUp(t, 'abcd', {}, { history });
         await app.addToSortedSet('other', 'z');
         const askForOne = () => app.retrieveByPatternSortedSet('other', '*z');
@@ -71,8 +71,9 @@ describe('in an outage', { concurrency: true }, () => {
         assert.equal(await app.left(), 'bcd');
       });
 
-      it(`for ${client}: after ${title}, calls that start together get their callers in order`, async (t) => {
-        if (title === 'refused writes' && (await ignoresMinReplicas())) return t.skip(NO_REFUSAL);
+      it(`for ${client}: after ${title}, calls that start together get their callers in order`, {
+        skip
+      }, async (t) => {
         const app = await setUp(t, 'abcde', {}, { history });
         const end = await begin(app);
         const abandoned = together(2, app.pop);
@@ -129,8 +130,7 @@ describe('in an outage', { concurrency: true }, () => {
     assert.deepEqual(await Promise.all([first, ...later]), ['b', 'OK', undefined]);
   });
 
-  it('a call outlasts the deadline of the request that it has joined', async (t) => {
-    if (await ignoresMinReplicas()) return t.skip(NO_REFUSAL);
+  it('a call outlasts the deadline of the request that it has joined', { skip: noRefusal }, async (t) => {
     const app = await setUp(t, 'ab', { commandDeadline: 6000 });
     const end = await FAULTS['refused writes'](app);
     app.pop();
@@ -170,8 +170,7 @@ describe('in an outage', { concurrency: true }, () => {
     assert.equal(await newest, 'b');
   });
 
-  it('a refusal before the deadline gives a call no shorter deadline', async (t) => {
-    if (await ignoresMinReplicas()) return t.skip(NO_REFUSAL);
+  it('a refusal before the deadline gives a call no shorter deadline', { skip: noRefusal }, async (t) => {
     const app = await setUp(t, 'a');
     const end = await FAULTS['refused writes'](app);
     app.pop();
@@ -184,8 +183,9 @@ describe('in an outage', { concurrency: true }, () => {
     assert.equal(await newest, 'a');
   });
 
-  it('a refusal before the deadline gives a call no longer deadline', LONG, async (t) => {
-    if (await ignoresMinReplicas()) return t.skip(NO_REFUSAL);
+  it('a refusal before the deadline gives a call no longer deadline', {
+    skip: noRefusal || LONG.skip
+  }, async (t) => {
     const app = await setUp(t, 'a');
     await FAULTS['refused writes'](app);
     app.pop();
@@ -197,8 +197,9 @@ describe('in an outage', { concurrency: true }, () => {
     assert.equal(await Promise.race([newest, sleep(12_000, 'pending', { ref: false })]), undefined);
   });
 
-  it('a call waits for a connection although the joined request has expired', LONG, async (t) => {
-    if (await ignoresMinReplicas()) return t.skip(NO_REFUSAL);
+  it('a call waits for a connection although the joined request has expired', {
+    skip: noRefusal || LONG.skip
+  }, async (t) => {
     const app = await setUp(t, 'ab');
     const endRefusals = await FAULTS['refused writes'](app);
     app.pop();

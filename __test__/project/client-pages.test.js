@@ -15,6 +15,7 @@ const { textOf } = require('../consumers/docs');
 const { proxiesFor, redisFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 const { runList } = require('../support/run-list');
+const { unlessScriptsNeedReplicas } = require('../support/server-version');
 
 const PAGES = [
   'production',
@@ -130,6 +131,8 @@ it('every example of these pages is run by a test', () => {
 });
 
 it('a script that is refused inside a transaction is not retried', async (t) => {
+  const reason = await unlessScriptsNeedReplicas();
+  if (reason) return t.skip(reason);
   const { server, client } = await standalone(t);
   await server.cli('CONFIG', 'SET', 'min-replicas-to-write', '1');
   const [[error]] = await client.multi().eval("return redis.call('incr', KEYS[1])", 1, 'calls').exec();

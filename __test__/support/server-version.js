@@ -8,4 +8,10 @@ async function isServerOlderThan(other) {
   return version.localeCompare(other, 'en', { numeric: true }) < 0;
 }
 
-module.exports = { isServerOlderThan };
+/** @returns {Promise<string | false>} the reason to skip a test that refuses a script with `min-replicas-to-write` */
+async function unlessScriptsNeedReplicas() {
+  const reason = 'not applicable: before Redis 6.2.7, min-replicas-to-write does not apply to scripts';
+  return (await isServerOlderThan('6.2.7')) && reason;
+}
+
+module.exports = { isServerOlderThan, unlessScriptsNeedReplicas };

@@ -9,6 +9,7 @@
  * @property {Record<string, string>} [except] the features that are meant to change the result, with the reason
  * @property {string[]} [needs] the features that its client always has
  * @property {boolean} [isOwn] ioredis does not follow the rule
+ * @property {() => Promise<string | false>} [unless] resolves to the reason if the server cannot create its fault
  * @property {boolean} [isSlow] `npm test` runs it only with LONG_TESTS
  */
 

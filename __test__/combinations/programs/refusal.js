@@ -4,6 +4,7 @@
 
 const assert = require('node:assert/strict');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { isServerOlderThan, unlessScriptsNeedReplicas } = require('../../support/server-version');
 const { outcome, range, soon, times } = require('../checks');
 const { RETRIES, SUBSCRIBES } = require('./exceptions');
 const { acceptWrites, countRefusals, refuseWrites, untilRefused } = require('./refuse-writes');
@@ -41,6 +42,7 @@ module.exports = {
   'refused-writes': {
     rule: 'refused writes wait in order and run once, and reads of other keys go ahead',
     isOwn: true,
+    unless: unlessScriptsNeedReplicas,
     except: RETRIES,
     async run({ client, bindHelpers, server, key, expect }) {
       await client.set('other', 'v');
@@ -84,6 +86,7 @@ module.exports = {
 
   'retries-paced': {
     rule: 'every retry is paced, also that of a readOnly script that writes',
+    unless: unlessScriptsNeedReplicas,
     async run({ client, server }) {
       await refuseWrites(server);
       await callMislabelledScript(client, server);
@@ -92,6 +95,9 @@ module.exports = {
 
   'retries-paced-on-replica': {
     rule: 'retries are also paced if the address has come to lead to a replica',
+    unless: async () =>
+      (await isServerOlderThan('7')) &&
+      'not applicable: Redis 6 counts a refused script like any other error',
     except: { sentinels: 'the client then connects only to a master' },
     async run({ client, network, replica, replicaAddress }) {
       await client.ping();
