@@ -75,3 +75,10 @@ it('push messages within a reply leave it unchanged, wherever a read ends', asyn
   }
   assert.deepEqual(errors, []);
 });
+
+it('elements of the handshake that look like push messages do not stall it', async (t) => {
+  const handshake = { ...HANDSHAKE_REPLIES, hello: `%1\r\n+modules\r\n*20\r\n${'>0\r\n'.repeat(20)}` };
+  const { client, errors } = connect(t, await mockServerFor(t, { handshake }));
+  assert.equal(await client.ping(), 'PONG');
+  assert.deepEqual(errors, []);
+});

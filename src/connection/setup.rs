@@ -99,7 +99,11 @@ impl<'a> SetupConnection<'a> {
                     self.unread.drain(..used + more);
                     return Ok(read_reply(&tape));
                 }
-                Progress::Partial(more) => used += more,
+                Progress::Partial(0) => {}
+                Progress::Partial(more) => {
+                    used += more;
+                    continue;
+                }
             }
 
             if self.unread.len() > MAX_REPLY_BYTES {

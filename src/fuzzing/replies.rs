@@ -89,9 +89,12 @@ pub fn frames(data: &[u8]) {
         let start = tape.mark();
         tape.push_id(u32::MAX);
         let first = tape.mark();
-        match decoder.decode(&data[at..], true, &mut tape) {
-            Ok(Progress::Complete(used)) => at += used,
-            Ok(Progress::Partial(_)) | Err(_) => return,
+        loop {
+            match decoder.decode(&data[at..], true, &mut tape) {
+                Ok(Progress::Partial(0)) | Err(_) => return,
+                Ok(Progress::Partial(used)) => at += used,
+                Ok(Progress::Complete(used)) => break at += used,
+            }
         }
 
         let is_push_by_tokens = is_push(&tape, start);

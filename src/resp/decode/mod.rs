@@ -20,7 +20,7 @@ const TOO_LARGE: &[u8] =
 /// What a call to [`Decoder::decode`] achieved.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Progress {
-    /// The input was used up to the given byte and the reply is not complete.
+    /// The input was used up to the given byte and the reply is not complete. Only 0 means that more input is needed.
     Partial(usize),
     /// The reply is complete and ended at the given byte.
     Complete(usize),
