@@ -212,7 +212,7 @@ impl Machine {
                 self.is_confirmation_overdue(now) || self.is_replaced(now, &connection.node),
                 Gate::Replaced,
             ),
-            (holds_for_failover, Gate::Reads),
+            (holds_for_failover || self.expects_close(), Gate::Reads),
             (self.awaits_sentinels() && now < connection.await_sentinels_until, Gate::Reads),
             (connection.election_wait.is_some(), Gate::Reads),
             (connection.silence.holds_writes(), Gate::Reads),

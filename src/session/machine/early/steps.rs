@@ -58,7 +58,7 @@ impl Machine {
         if step == Step::Promoted {
             let leading = self.view.answer_of(id).and_then(|answer| answer.leading.as_ref());
             if self.provisional.is_some()
-                && leading == Some(&Leading::Coordinated)
+                && matches!(leading, Some(Leading::Coordinated { .. }))
                 && let Some(connection) = &mut self.connection
             {
                 // The leader closes the connections as soon as it has seen the promotion.

@@ -4,12 +4,42 @@
 use super::{Harness, leads, node};
 use crate::client::Input;
 use crate::connection::Role;
-use crate::sentinel::{Leading, SentinelEvent};
+use crate::sentinel::{Answer, Leading, SentinelEvent};
+use crate::time::Millis;
+
+/// The reply of a leader that waits for the promotion of node 2.
+fn coordinates(info_age: Millis) -> Answer {
+    let step = Some(SentinelEvent::Promoting(node(2)));
+    Answer { step, ..leads(1, 5, Leading::Coordinated { info_age }) }
+}
+
+#[test]
+fn writes_are_held_from_shortly_before_the_leader_sees_the_promotion_until_the_next_connection() {
+    let (mut harness, candidate) = Harness::following();
+    harness.answer(1, coordinates(700));
+    assert!(!harness.holds());
+
+    harness.answer(1, coordinates(800));
+    assert!(harness.holds() && !harness.paused());
+
+    harness.event(1, SentinelEvent::Promoted(node(2)));
+    harness.input(Input::ConnectionClosed(candidate, "reset".into()));
+    harness.finds(2, Role::Master);
+    assert!(!harness.holds());
+}
+
+#[test]
+fn writes_resume_if_the_leader_falls_silent_before_it_sees_the_promotion() {
+    let (mut harness, _) = Harness::following();
+    harness.answer(1, coordinates(800));
+    harness.wait(2_000);
+    assert!(!harness.holds());
+}
 
 #[test]
 fn nothing_is_in_flight_when_the_leader_closes_the_clients_of_the_new_master() {
     let (mut harness, candidate) = Harness::following();
-    harness.answer(1, leads(1, 5, Leading::Coordinated));
+    harness.answer(1, coordinates(700));
     assert!(!harness.paused());
     harness.event(1, SentinelEvent::Promoted(node(2)));
     assert!(harness.paused());
@@ -21,7 +51,7 @@ fn nothing_is_in_flight_when_the_leader_closes_the_clients_of_the_new_master() {
 #[test]
 fn commands_resume_if_the_leader_does_not_close_the_clients() {
     let (mut harness, _) = Harness::following();
-    harness.answer(1, leads(1, 5, Leading::Coordinated));
+    harness.answer(1, coordinates(700));
     harness.event(1, SentinelEvent::Promoted(node(2)));
     harness.wait(100);
     assert!(!harness.paused());
