@@ -17,6 +17,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { certificateChain } = require('../support/certificate-chain');
 const { clientGroup } = require('../support/fixtures');
 const { echo, mockServerFor } = require('../support/mock-server');
+const { SANITIZER_ENV } = require('../support/sanitizer');
 
 const { create, disconnectAll } = clientGroup();
 afterEach(disconnectAll);
@@ -67,7 +68,9 @@ async function compare(t, options, server) {
 async function compareInProcess(t, { options = {}, server, flags = [], env, code = '' }, program) {
   const { port } = await listen(t, server);
   const args = [require.resolve('../support/compare-tls-app'), port, JSON.stringify(options), code];
-  const { stdout } = await promisify(execFile)(program, [...flags, ...args], { env: { ...env } });
+  const { stdout } = await promisify(execFile)(program, [...flags, ...args], {
+    env: { ...SANITIZER_ENV, ...env }
+  });
   return JSON.parse(stdout);
 }
 

@@ -16,6 +16,7 @@ const { startRedis } = require('../../scripts/servers/redis-server');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { clientFor, clientGroup, sentinelsFor } = require('../support/fixtures');
 const { nextEvent } = require('../support/next-event');
+const { SANITIZER_ENV } = require('../support/sanitizer');
 const { signRequest } = require('../support/sign-request');
 const { echo, startMockServer } = require('../support/mock-server');
 
@@ -289,7 +290,7 @@ describe('the default CAs follow Node.js:', () => {
       require('node:child_process').execFile(
         process.execPath,
         args,
-        { env: { PATH, ...env } },
+        { env: { PATH, ...SANITIZER_ENV, ...env } },
         (_, stdout, stderr) => resolve({ said: stdout.trim(), stderr })
       );
     });

@@ -11,6 +11,7 @@ const { clientFor, proxiesFor, sentinelsFor } = require('../support/fixtures');
 const { pauseLeaderAfterPromotion } = require('./pause-leader');
 const { ours } = require('../support/implementations');
 const { pollUntil } = require('../support/poll-until');
+const { SANITIZER_ENV } = require('../support/sanitizer');
 
 /**
  * A client is ready as soon as one Sentinel has replied. Until it has subscribed to the leader too, it learns
@@ -101,7 +102,8 @@ describe('writes in flight during a planned failover', { concurrency: true }, ()
         await client.incr('n');
         await client.quit();
       });`;
-    const app = spawn(process.execPath, ['-e', program, require.resolve('../..')], { env: deployment.env });
+    const env = { ...SANITIZER_ENV, ...deployment.env };
+    const app = spawn(process.execPath, ['-e', program, require.resolve('../..')], { env });
     t.after(() => app.kill('SIGKILL'));
     await once(app.stdout, 'data');
     await Promise.all([deployment.failover(), sleep(1000)]);
