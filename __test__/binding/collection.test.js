@@ -127,6 +127,8 @@ it('a node:vm context, as Jest has for each test file, is freed although it refe
       console.log(JSON.stringify([...kept]));
     })();
   `;
-  const { code, stdout, stderr } = await runChild(script, { host, port }, { flags: ['--expose-gc'] });
+  // V8 frees no context while it measures coverage.
+  const how = { flags: ['--expose-gc'], env: { NODE_V8_COVERAGE: '' } };
+  const { code, stdout, stderr } = await runChild(script, { host, port }, how);
   assert.deepEqual([code, stdout], [0, '[]\n'], stderr);
 });

@@ -49,5 +49,7 @@ test('at the limit of threads, clients with a host name or a CA file reconnect',
     { host: 'localhost', port: plain.port },
     { host: secure.host, port: secure.port, tls: { files: { ca } } }
   ];
-  assert.deepEqual(await runChild(PROGRAM, options), { code: 0, stdout: 'PONG,PONG\n', stderr: '' });
+  // As another user, the program could not write its coverage, and would say so on stderr.
+  const result = await runChild(PROGRAM, options, { env: { NODE_V8_COVERAGE: '' } });
+  assert.deepEqual(result, { code: 0, stdout: 'PONG,PONG\n', stderr: '' });
 });
