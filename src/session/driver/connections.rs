@@ -94,11 +94,17 @@ impl Driver {
             }
             _ => true,
         };
-        if self.client.connection_to_check().is_none_or(|old| has_asked(&old)) {
+        let old = self.client.dispatcher().live_connection().cloned();
+        if old.is_none_or(|old| has_asked(&old)) {
             return self.attach(next, &reason);
         }
 
+        // The application sends from another thread, so sending must stop before the commands in flight are examined.
         self.client.direct(Directive::Retire(Retired::Replaced));
+        if self.client.connection_to_check().is_none() {
+            return self.attach(next, &reason);
+        }
+
         self.prepare_check();
         let client = Arc::clone(&self.client);
         let check = self.execution_check.take();
