@@ -14,9 +14,14 @@ const collectGarbage = runInNewContext('gc');
 const ID = 'i'.repeat(36);
 const KEPT = 400;
 
+/** After a collection, V8 sometimes reports a few hundred kB too many, so the lowest of five readings counts. */
 function heapUsed() {
-  collectGarbage();
-  return process.memoryUsage().heapUsed;
+  let lowest = Infinity;
+  for (let i = 0; i < 5; i++) {
+    collectGarbage();
+    lowest = Math.min(lowest, process.memoryUsage().heapUsed);
+  }
+  return lowest;
 }
 
 /** Returns the bytes that are freed when the application drops one result of `read`. */
@@ -24,7 +29,7 @@ async function costOfKeeping(read) {
   const kept = [];
   while (kept.length < 3 * KEPT) kept.push(await read());
   let before = heapUsed();
-  // The median of three readings is used, because V8 may allocate or free memory of its own during one.
+  // The median of three differences is used, because V8 may allocate or free memory of its own at any time.
   const costs = [2, 1, 0].map((left) => {
     kept.fill(undefined, left * KEPT);
     const freed = before - heapUsed();
