@@ -226,3 +226,66 @@ impl Driver {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::Config;
+    use crate::connection::Stream;
+    use crate::dispatcher::{Flags, Request};
+    use crate::resp::{Reply, Tape};
+    use crate::session::driver::prepare;
+    use crate::tests::support::node;
+    use std::io::Read;
+    use std::os::unix::net::UnixStream;
+    use std::thread;
+    use std::time::{Duration, Instant};
+
+    /// Gives the driver a connection that is ready to be attached, and returns the server's end.
+    async fn dialled(driver: &mut Driver, generation: Generation) -> UnixStream {
+        let (server, other) = UnixStream::pair().unwrap();
+        for end in [&server, &other] {
+            end.set_nonblocking(true).unwrap();
+        }
+        let stream = tokio::net::UnixStream::from_std(other).and_then(Stream::unix).unwrap();
+        let connection = Arc::new(Connection::new(generation, node(0), 0, stream));
+        connection.stream().writable().await.unwrap();
+        let replication = Replication::parse(&Reply::Text("role:master".into()));
+        driver.dials.insert(generation, DialState::Ready(connection, replication, Purpose::Serve));
+        server
+    }
+
+    #[tokio::test]
+    async fn a_write_during_a_replacement_goes_to_the_next_connection() {
+        let config = Config::for_tests(Endpoint::Unix("unused".into()));
+        let (mut driver, _inputs) = prepare(config);
+        let _old = dialled(&mut driver, 1).await;
+        driver.check_and_attach(1, String::new(), 0);
+        let mut next = dialled(&mut driver, 2).await;
+
+        let client = Arc::clone(&driver.client);
+        let runtime = tokio::runtime::Handle::current();
+        let incr = redis::cmd("incr").arg("n").get_packed_command();
+        thread::scope(|scope| {
+            let _blocked = client.block_attach();
+            scope.spawn(|| {
+                let _context = runtime.enter();
+                driver.check_and_attach(2, "replaced".into(), 0);
+            });
+
+            // Only a failing test reaches the limit.
+            let limit = Instant::now() + Duration::from_secs(5);
+            while !client.dispatcher().is_retired() && Instant::now() < limit {
+                thread::yield_now();
+            }
+            let write =
+                Request { flags: Flags::WRITE, ..Request::internal(incr.clone().into(), 0) };
+            client.update_and_flush(|dispatcher| dispatcher.submit([write], &mut Tape::default()));
+        });
+
+        assert_eq!(client.load().counters.maybe_executed, 0);
+        let mut received = Vec::new();
+        next.read_to_end(&mut received).expect_err("the connection stays open");
+        assert_eq!(received, incr);
+    }
+}
