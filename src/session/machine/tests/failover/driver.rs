@@ -126,7 +126,7 @@ impl World<'_> {
         let replication = Replication::parse(&Reply::Text(self.info(index)));
         let since = self.now;
         self.next = Some(Next { generation, index, replication, reason, since, is_lost: false });
-        if self.client.connection_to_check().is_some() {
+        if self.client.dispatcher().live_connection().is_some() {
             self.client.direct(Directive::Retire(Retired::Replaced));
         }
         self.attach_if_checked();
