@@ -13,6 +13,7 @@ const HANDSHAKE = new Set(
     ' '
   )
 );
+const EMPTY_LINE_INTERVAL_MS = 1000;
 
 /** One direction of a connection. Chunks are delivered in order, each after its delay. */
 class Direction {
@@ -141,7 +142,8 @@ class ProxyConnection {
     }
 
     const reset = isStep ? this.proxy.takeStep() : undefined;
-    if (reset) this.#reset(reset, chunk);
+    // The start of the next command is not a part of the step.
+    if (reset) this.#reset(reset, chunk.subarray(0, chunk.length - this.requests.takeRest().length));
     else this.toServer.push(chunk);
   }
 
@@ -165,10 +167,13 @@ class ProxyConnection {
     this.upstream.removeAllListeners('close');
     if (arrives) {
       this.toServer.push(chunk);
+      // After a pause, Valkey 9 ignores the rest of a large step until more bytes arrive. An empty line gets no reply.
+      const timer = setInterval(() => this.toServer.push(Buffer.from('\r\n')), EMPTY_LINE_INTERVAL_MS);
       await new Promise((resolve) => {
         this.onAnswered = () => resolve(undefined);
         this.upstream.once('close', resolve);
       });
+      clearInterval(timer);
     }
 
     await meanwhile?.();
