@@ -6,7 +6,7 @@
 
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
-const { clientFor, redisFor, sentinelsFor } = require('../support/fixtures');
+const { clientFor, proxiesFor, redisFor, sentinelsFor } = require('../support/fixtures');
 const { RespParser, encodeCommand } = require('../../scripts/servers/resp-parser');
 const { eventually, nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
@@ -302,4 +302,35 @@ test('S25: a Sentinel that entered TILT mode before the client subscribed is rep
   const { client } = clientOf(t, fake);
   assert.equal((await nextEvent(client, 'warning')).code, 'REDIS_SENTINEL_TILT');
   assert.equal(await client.set('key', 'value'), 'OK');
+});
+
+test('no write fails if the Sentinels report a busy master under another address', async (t) => {
+  const master = await redisFor(t);
+  const { proxies } = await proxiesFor(t, [master, master]);
+  const { fake, client } = await listening(t, proxies[0]);
+
+  // A busy server reads the last writes of the old connection together with the command that closes it.
+  const { client: neighbour } = clientFor(t, { host: master.host, port: master.port });
+  const slowScript = () => neighbour.eval('for i = 1, 3000000 do end', 0).then(slowScript, () => {});
+  slowScript();
+  slowScript();
+  const writes = [];
+  const writing = setInterval(() => writes.push(client.incr('n').catch(({ code }) => code)), 1);
+  t.after(() => clearInterval(writing));
+
+  for (let round = 1; round <= 10; round++) {
+    const [from, to] = [fake.says.master, proxies[round % 2]];
+    await Promise.all([from.setMode('pass'), to.setMode('delay', 5)]);
+    fake.says = { master: to };
+    // This event makes the client ask. An announcement of the new address would also make it hold writes.
+    fake.publish('+failover-end', `master ${NAME} ${addressOf(to).join(' ')}`);
+    await eventually(client, 'node', (node) => node === nodeOf(to));
+  }
+  clearInterval(writing);
+
+  const results = await Promise.all(writes);
+  assert.deepEqual(
+    results.filter((result, i) => result !== i + 1),
+    []
+  );
 });

@@ -6,7 +6,7 @@
 
 use crate::client::{Client, Input};
 use crate::config::Config;
-use crate::connection::{Connection, close_postponed, dial};
+use crate::connection::{Connection, close_postponed, dial, query_activity};
 use crate::dispatcher::{Directive, Queue, Retired};
 use crate::time::{Millis, duration, millis, timeout_with_rtt};
 use std::sync::Arc;
@@ -70,7 +70,7 @@ impl ExecutionCheck {
 
     /// Makes the server close the connection, and reads what it has sent before.
     async fn close(&mut self, client: &Client, wait: Millis) -> bool {
-        let Some(postponed) = self.ask_to_close(wait).await else {
+        let Some(postponed) = self.ask_to_close(client, wait).await else {
             // Replies may still be in transit.
             sleep(duration(LATE_REPLY_WAIT_MS + self.from.round_trip())).await;
             return false;
@@ -86,8 +86,15 @@ impl ExecutionCheck {
     }
 
     /// Returns whether the server held the commands in flight, or `None` if it does not reply or denies the request.
-    async fn ask_to_close(&mut self, wait: Millis) -> Option<bool> {
+    async fn ask_to_close(&mut self, client: &Client, wait: Millis) -> Option<bool> {
         let second = timeout(duration(wait), &mut self.second).await.ok()?.ok()??;
+
+        // The server discards the replies that it has not written when it closes a connection. One round trip lets it
+        // write them. The handshake was such a round trip if the oldest command in flight was sent before it.
+        if client.without_reply_for() < millis(self.since.elapsed()) {
+            query_activity(&second, &self.from).await.ok()?;
+        }
+
         close_postponed(&second, &self.from).await.ok()?
     }
 }
