@@ -28,7 +28,8 @@ const COMMITS = [
   'e2af1d13f31e263ae0591a8366618771067d2dd3',
   'a7ee1cb0e1f9f9e4967ce2b13acf144af0dfc7ea',
   '0f2bcede35eb3919a1634caff3f333bb6efb70c7',
-  '1bfbad703dd18773cd33f4c595dbf0a9a54a4a68'
+  '1bfbad703dd18773cd33f4c595dbf0a9a54a4a68',
+  'df614e27415e3c7b7065334b7a6d423bfee7fbaf'
 ];
 
 /** Takes the place of a commit, for the code in this folder. It needs no history. */
