@@ -113,6 +113,9 @@ impl Machine {
         }
         let Some(connection) = &mut self.connection else { return };
         let before = std::mem::replace(&mut connection.role, role);
+        if connection.close_due.take_if(|at| now >= *at).is_some() {
+            connection.resume_at = None;
+        }
 
         if self.policy.fixed.is_some() {
             if role == Role::Master {

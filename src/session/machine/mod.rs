@@ -86,6 +86,8 @@ struct ConnectionState {
     may_have_slow_read: bool,
     /// After a temporary refusal, commands wait until this time.
     resume_at: Option<Millis>,
+    /// A reply from this time on ends the wait for the close in a coordinated failover.
+    close_due: Option<Millis>,
     /// Until this time, writes wait for Sentinels that have not replied yet, because one may be leading a failover.
     await_sentinels_until: Millis,
     /// Writes wait, because this master has returned so late that the Sentinels may still replace it.

@@ -288,6 +288,7 @@ impl Machine {
             is_demoted: false,
             may_have_slow_read: self.policy.wanted == WantedRole::Replica && before.is_some(),
             resume_at: None,
+            close_due: None,
             await_sentinels_until: if awaits_sentinels {
                 now + self.timeout_with_rtt(SENTINEL_WAIT_MS)
             } else {

@@ -13,7 +13,7 @@
 //! | the connection to the promoted node is lost before the confirmation | connect to the same node again |
 //! | another leader selects the same node | hold writes, because the second promotion closes the node's client connections again |
 //! | the leader of a coordinated failover (Valkey) is about to see the promotion | hold writes, because it then closes the node's client connections, and its event comes too late for the writes in flight |
-//! | `+promoted-slave` in a coordinated failover | send nothing for 100 ms, because the leader is about to close the connections |
+//! | `+promoted-slave` in a coordinated failover | send nothing for up to a second, because the leader is about to close the connections |
 //! | `-failover-abort-*` from the leader | continue with the old master |
 
 mod steps;

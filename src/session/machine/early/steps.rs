@@ -12,8 +12,10 @@ use crate::time::{Millis, poll_delay};
 const DISTANT_ROUND_TRIP_MS: Millis = 50;
 /// A promotion closes the connections of the replica within this time after the leader has sent it.
 const PROMOTION_MS: Millis = 50;
-/// In a coordinated failover, the leader closes the connections within this time after `+promoted-slave`.
-const COORDINATED_CLOSE_MS: Millis = 100;
+/// In a coordinated failover, commands wait this long for the close after `+promoted-slave`, depending on `holdLimit`.
+/// The new master first rewrites its configuration file, which takes long on a busy disk.
+const MIN_CLOSE_WAIT_MS: Millis = 100;
+const MAX_CLOSE_WAIT_MS: Millis = 1_000;
 
 impl Machine {
     /// A leader has started a failover, or is about to select a replica. Writes are held from the selection on. With a
@@ -62,7 +64,11 @@ impl Machine {
                 && let Some(connection) = &mut self.connection
             {
                 // The leader closes the connections as soon as it has seen the promotion.
-                connection.resume_at = Some(now + COORDINATED_CLOSE_MS);
+                let wait = self.policy.hold.clamp(MIN_CLOSE_WAIT_MS, MAX_CLOSE_WAIT_MS);
+                connection.resume_at = Some(now + wait);
+                // The close may also have preceded this event. The node then answers a heartbeat.
+                connection.close_due = Some(now + MIN_CLOSE_WAIT_MS);
+                connection.next_heartbeat = now + MIN_CLOSE_WAIT_MS;
             }
             return self.end_wait_for(node);
         }

@@ -49,10 +49,24 @@ fn nothing_is_in_flight_when_the_leader_closes_the_clients_of_the_new_master() {
 }
 
 #[test]
+fn a_late_reply_ends_the_wait_for_the_close() {
+    let (mut harness, candidate) = Harness::following();
+    harness.answer(1, coordinates(700));
+    harness.event(1, SentinelEvent::Promoted(node(2)));
+    harness.input(Input::ConnectionRole(candidate, Role::Master));
+    harness.wait(100);
+    assert!(harness.paused());
+    harness.input(Input::ConnectionRole(candidate, Role::Master));
+    assert!(!harness.paused());
+}
+
+#[test]
 fn commands_resume_if_the_leader_does_not_close_the_clients() {
     let (mut harness, _) = Harness::following();
     harness.answer(1, coordinates(700));
     harness.event(1, SentinelEvent::Promoted(node(2)));
+    harness.wait(900);
+    assert!(harness.paused());
     harness.wait(100);
     assert!(!harness.paused());
 }
