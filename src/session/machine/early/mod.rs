@@ -62,7 +62,8 @@ impl Machine {
         // `+promoted-slave` ends the step at once, while `leading` changes only with the next reply.
         let leading = answer.filter(|it| it.step.is_some()).and_then(|it| it.leading.as_ref());
         let Some(Leading::Coordinated { info_age }) = leading else { return false };
-        INFO_PERIOD_MS.saturating_sub(*info_age) <= self.timeout_with_rtt(CLOSE_MARGIN_MS)
+        let margin = self.timeout_with_rtt(CLOSE_MARGIN_MS);
+        self.policy.hold > 0 && INFO_PERIOD_MS.saturating_sub(*info_age) <= margin
     }
 
     pub(super) fn is_confirmation_overdue(&self, now: Millis) -> bool {
