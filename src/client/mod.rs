@@ -299,7 +299,7 @@ impl Client {
 
     /// Blocks until all submitted commands have their replies, for a process that is about to exit.
     ///
-    /// Returns false at the timeout, and at once if there is no connection.
+    /// Returns false at the timeout, and at once if there is no connection, unless a promoted node is about to give one.
     pub fn settle_before_exit(&self, limit: Duration) -> bool {
         let until = Instant::now() + limit;
         let mut conflicts = Tape::default();
@@ -313,7 +313,7 @@ impl Client {
 
             {
                 let mut dispatcher = self.dispatcher();
-                if !dispatcher.is_connected() {
+                if !dispatcher.is_connected() && !dispatcher.is_failing_over() {
                     return false;
                 }
                 dispatcher.end_hold_for_silence();
