@@ -24,12 +24,12 @@ const isPlainObject = (value) =>
  * level; objects and Maps become fields and values if the command accepts them.
  * @param {string} name in lower case
  * @param {any[]} given
- * @param {string | Buffer} prefix the key prefix
+ * @param {unknown} prefix the key prefix; the application may have assigned any value to that option
  * @returns {import('../connection/encode').Argument[]}
  */
 function commandArguments(name, given, prefix) {
   const args = textArguments(name, given) ?? expandObject(name, given) ?? flatArguments(name, given);
-  if (prefix.length > 0 && !isModuleCommand(name)) prefixKeys(name, args, prefix);
+  if (prefix && !isModuleCommand(name)) prefixKeys(name, args, toArgument(prefix));
   return args;
 }
 
@@ -115,7 +115,7 @@ function expandObject(name, given) {
 /**
  * @param {string} name
  * @param {import('../connection/encode').Argument[]} args
- * @param {string | Buffer} prefix
+ * @param {import('../connection/encode').Argument} prefix
  */
 function prefixKeys(name, args, prefix) {
   for (const index of keyPositions(name, args)) {
