@@ -12,7 +12,7 @@ const { parseArguments } = require('../options/connection-string');
 const { copyOptions } = require('../options/inherited');
 const { hideSecrets } = require('../options/secrets');
 const { addIoredisMembers } = require('./api/ioredis-members');
-const { addCommandMethods } = require('./api/command-methods');
+const { addCommandMethods, addCommandsClass } = require('./api/command-methods');
 const { Core } = require('./core');
 const { ClientHandle, coreOf, setState, stateOf } = require('./handle');
 const { nodeify, takeCallback, transformArguments } = require('./api/callbacks');
@@ -219,6 +219,7 @@ addCommandMethods(
     }
 );
 
+addCommandsClass(Redis);
 addScanStreams(Redis);
 addIoredisMembers(Redis);
 

@@ -22,4 +22,21 @@ function addCommandMethods(Class, method) {
   Object.setPrototypeOf(Class.prototype, methods);
 }
 
-module.exports = { addCommandMethods };
+/**
+ * Gives the prototype with the command methods a class of its own, between `Class` and its parent. Some frameworks,
+ * such as Midway, find the methods by following the chain of classes.
+ * @param {any} Class
+ */
+function addCommandsClass(Class) {
+  const Parent = Object.getPrototypeOf(Class);
+  // With an ordinary function in the chain, V8 would create a new hidden class for each client.
+  const Commands = Parent.bind(undefined);
+  Object.defineProperties(Commands, {
+    name: { value: 'Commands' },
+    prototype: { value: Object.getPrototypeOf(Class.prototype) }
+  });
+  Object.setPrototypeOf(Commands, Parent);
+  Object.setPrototypeOf(Class, Commands);
+}
+
+module.exports = { addCommandMethods, addCommandsClass };
