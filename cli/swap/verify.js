@@ -26,7 +26,9 @@ add an override to package.json:
   older pnpm: "pnpm": { "overrides": { "${HELPERS}": "$${HELPERS}" } }
 or, for pnpm 10.6 and newer, to pnpm-workspace.yaml:
   overrides: { "${HELPERS}": <the value in "dependencies"> }
-pnpm and yarn always need the override if another package, such as @jambonz/speech-utils, depends on the helpers.`;
+pnpm and yarn always need the override if another package, such as @jambonz/speech-utils, depends on the helpers.
+With npm, then run npm uninstall for each package that has its own copy, and install that package again.
+Until then, npm install can fail with ENOENT.`;
 
 /**
  * Prints whether every `require` of the helpers in the app resolves to this package.
