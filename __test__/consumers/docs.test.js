@@ -66,8 +66,8 @@ const ELSEWHERE = [
   commandsWith('docs/installation.md', '--version'),
   commandsWith('docs/recipes.md', 'git checkout'),
   // project/production-servers.test.js runs these two blocks.
-  commandsWith('docs/recipes.md', 'auth-pass'),
-  commandsWith('docs/recipes.md', 'sentinel-pass'),
+  commandsWith('docs/production.md', 'auth-pass'),
+  commandsWith('docs/production.md', 'sentinel-pass'),
   // setup/docs-timers.test.js runs these three blocks.
   ...['redis-alert@test', 'redis-doctor.timer', 'redis-backup.timer'].map((unit) =>
     commandsWith('docs/recipes.md', unit)

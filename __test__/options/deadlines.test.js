@@ -23,7 +23,7 @@ describe('the table of deadlines', () => {
     const rows = read('docs/production.md').split('\n');
     const timesOf = (fault) => {
       const row = rows.find((line) => line.startsWith(`| ${fault}`));
-      return row.split(' | ').slice(1, 3);
+      return row.split(/ \| ?/).slice(1, 3);
     };
     const inWords = (ms) => {
       if (ms >= 86_400_000) return `${Math.floor(ms / 86_400_000)} days`;
@@ -32,26 +32,27 @@ describe('the table of deadlines', () => {
 
     const tables = tablesWith();
     for (const [fault, state] of [
-      ['The master has crashed, and the Sentinels answer', 'rejected'],
-      ['A single Redis has crashed', 'rejected'],
-      ['The host name does not exist', 'rejected'],
-      ['The host is off', 'silent'],
-      ['The name server does not reply', 'silent'],
-      ['Redis hangs while the client is connected', 'connected'],
-      ['The client has no master, and no Sentinel answers', 'noSentinel'],
-      ['Redis [refuses the command]', 'refused']
+      ['**Connecting fails at once', 'rejected'],
+      ['**Connecting gets no answer', 'silent'],
+      ['**Redis hangs while the client is connected', 'connected'],
+      ['**No Sentinel names a master', 'noSentinel']
     ]) {
       const expected = tables.map((table) => inWords(table[state]));
       assert.deepEqual(timesOf(fault), expected, fault);
     }
 
-    for (const [fault, file, name] of [
-      ['Redis refuses a write, and', 'refused.rs', 'MAX_WAIT_MS'],
-      ['A new master [has no replicas yet]', 'first_replicas.rs', 'MAX_HOLD_MS']
+    const [, refused] = /the client retries it for up to (\d+ s)/.exec(read('docs/production.md'));
+    for (const table of tables) assert.equal(refused, inWords(table.refused));
+
+    const cases = read('docs/rare-cases.md').split(/^### /m);
+    for (const [heading, file, name] of [
+      ['The server refuses commands', 'dispatcher/refused.rs', 'MAX_WAIT_MS'],
+      ['The new master has no replicas yet', 'dispatcher/first_replicas.rs', 'MAX_HOLD_MS'],
+      ['The master returns during an election', 'session/machine/election.rs', 'MAX_ELECTION_WAIT_MS']
     ]) {
-      const [, ms] = new RegExp(`const ${name}: Millis = ([\\d_]+)`).exec(read(`src/dispatcher/${file}`));
-      const expected = inWords(Number(ms.replaceAll('_', '')));
-      assert.deepEqual(timesOf(fault), [expected, expected], fault);
+      const [, ms] = new RegExp(`const ${name}: Millis = ([\\d_]+)`).exec(read(`src/${file}`));
+      const [, documented] = /for up to ([\d.]+ s)\b/.exec(cases.find((text) => text.startsWith(heading)));
+      assert.equal(documented, inWords(Number(ms.replaceAll('_', ''))), heading);
     }
   });
 

@@ -70,6 +70,11 @@ const RELEASED_LINKS = {
   'docs/configuration.md': ['short-lived-tokens'],
   'docs/helpers.md': ['counters'],
   'docs/high-availability.md': ['clients-without-sentinel-support', 'the-way-back', 'what-you-need'],
+  'docs/maintenance.md': [
+    'failover-without-a-lost-write',
+    'remove-a-servers-installation',
+    'renew-certificates'
+  ],
   'docs/monitoring/README.md': [
     'rediscertificateexpires',
     'rediscommandsfail',
@@ -110,7 +115,8 @@ const RELEASED_LINKS = {
     'retries-after-a-lost-connection',
     'waiting-for-replicas',
     'writes-in-a-failover'
-  ]
+  ],
+  'docs/troubleshooting.md': ['err_redis_tls']
 };
 
 it('the headings that messages of released builds link to exist', () => {

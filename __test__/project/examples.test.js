@@ -122,31 +122,32 @@ describe('the example', { concurrency: 4 }, () => {
     assert.deepEqual(lines.slice(-3), ['hello null', 'in-progress 200', 'alice']);
   });
 
-  const [sentinelVariables, helpers, standaloneVariables, standalone] = readmeExamples;
+  const [standalone, sentinelClient, sentinelVariables, helpers] = readmeExamples;
   const promised = /console\.log.+ \/\/ (.+\n)/.exec(helpers)[1];
   const withoutLog = (output) => output.replace(/^redis connected to .*\n/, '');
 
-  const onOneRedis = [standalone, standaloneVariables, helpers];
+  const onOneRedis = [standalone, helpers];
   itRuns('for one Redis in the README', onOneRedis, async (t) => {
     onOneRedis.forEach(markAsRun);
     const server = await startRedis();
     t.after(() => server.stop());
-    const local = (block) => block.replace('10.0.0.11', server.host).replace('6379', server.port);
-    assert.equal(await outputOfCode(local(standalone)), '1\n');
+    assert.equal(await outputOfCode(standalone.replace('6379', server.port)), '1\n');
+    const address = { JAMBONES_REDIS_HOST: server.host, JAMBONES_REDIS_PORT: String(server.port) };
     const swapped = helpers.replace('@jambonz/redis-native', '@jambonz/realtimedb-helpers');
     for (const code of [helpers, swapped])
-      assert.equal(withoutLog(await outputOfCode(code, variablesIn(local(standaloneVariables)))), promised);
+      assert.equal(withoutLog(await outputOfCode(code, address)), promised);
   });
 
-  const onSentinels = [helpers, sentinelVariables];
+  const onSentinels = [sentinelClient, helpers, sentinelVariables];
   itRuns('for Sentinels in the README', onSentinels, async (t) => {
     onSentinels.forEach(markAsRun);
     const options = { replicas: 0, sentinels: 1, quorum: 1, password: 'password-of-the-master' };
     const deployment = await startSentinelDeployment(options);
     t.after(() => deployment.stop());
     const { port } = deployment.sentinels[0];
-    const local = sentinelVariables.replace(/10\.0\.0\.\d+/g, HOST).replaceAll('26379', port);
-    assert.equal(withoutLog(await outputOfCode(helpers, variablesIn(local))), promised);
+    const local = (block) => block.replace(/10\.0\.0\.\d+/g, HOST).replaceAll('26379', port);
+    assert.equal(await outputOfCode(local(sentinelClient)), '1\n');
+    assert.equal(withoutLog(await outputOfCode(helpers, variablesIn(local(sentinelVariables)))), promised);
   });
 
   it('of the helpers in the README names a misspelled variable', async (t) => {

@@ -1,6 +1,6 @@
 'use strict';
 
-// Follows the advice of docs/production.md and docs/recipes.md about servers, and doctor's advice that points there.
+// Follows the advice of docs/production.md about servers, and doctor's advice that points there.
 
 const assert = require('node:assert/strict');
 const { execFile, spawn } = require('node:child_process');
@@ -152,7 +152,7 @@ it('the Sentinels get a password without locking out an app', async (t) => {
   };
   await appsConnect();
 
-  const commands = commandsWith('docs/recipes.md', 'sentinel-pass')
+  const commands = commandsWith('docs/production.md', 'sentinel-pass')
     .replace('10.0.0.11 10.0.0.12 10.0.0.13', sentinels.map(({ port }) => port).join(' '))
     .replace('redis-cli -h $host -p 26379', `${sentinels[0].binary.replace(/server$/, 'cli')} -p $host`);
   const env = { PATH: process.env.PATH, JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD: password };
@@ -177,7 +177,7 @@ describe('the nodes get a password', { concurrency: true }, () => {
   /** Runs the commands of the page. With `last`, they end after this text. */
   function runSteps({ nodes, sentinels, env }, last) {
     const portsOf = (servers) => servers.map(({ port }) => port).join(' ');
-    const commands = commandsWith('docs/recipes.md', 'auth-pass')
+    const commands = commandsWith('docs/production.md', 'auth-pass')
       .replace('10.0.0.11 10.0.0.12 10.0.0.13', '$ports')
       .replace('redis-cli', nodes[0].binary.replace(/server$/, 'cli'))
       .replace('-h $host', '-p $host')

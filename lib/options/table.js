@@ -35,7 +35,7 @@ const OWN = {
     range: [1, 2 ** 31],
     variable: 'JAMBONES_REDIS_ANSWER_DEADLINE',
     description:
-      'How long a command waits in an outage, for a connection or for a reply. A value below 15 seconds counts as 15 seconds, so use `commandDeadline` to fail sooner. [The table of settings](production.md#set-your-own-limit) says which deadline applies if you set several.'
+      'How long a command waits in an outage, for a connection or for a reply. A value below 15 seconds counts as 15 seconds, so use `commandDeadline` to fail sooner. [The list of settings](production.md#set-your-own-limit) says which deadline applies if you set several.'
   },
   retry: {
     type: 'Retry',

@@ -6,6 +6,10 @@
 //!
 //! This applies with `family: 0`. Once a slow lookup has found an IPv6 address, the client waits for both families,
 //! because IPv4 may lead to another server.
+//!
+//! Normally, only the first connection of the process is delayed. If the name server also reports for
+//! a moment that the name does not exist, reconnecting takes 3 to 9 seconds. If it first answers
+//! slowly and later not at all, one connection waits until the resolver gives up.
 
 use crate::address::Address;
 use crate::error::Error;

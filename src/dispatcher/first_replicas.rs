@@ -4,6 +4,9 @@
 //!
 //! With `min-replicas-to-write` alone, writes are sent one at a time until the master refuses one, because a script may
 //! only read. That write then waits for the replicas, and so do the writes behind it.
+//!
+//! A client that starts just after the failover may not know that the master is new. `NOREPLICAS` is then an ordinary
+//! refusal (`refused.rs`), so the write fails after two seconds if a read of its key is waiting.
 
 use super::{Flags, Queue, Request};
 use crate::config::ReplicaWait;

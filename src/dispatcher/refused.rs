@@ -6,6 +6,12 @@
 //!
 //! While the server refuses all writes, the oldest one is sent from time to time as a trial, and the others wait.
 //! Otherwise a later script that writes nothing could succeed, and make the refused writes before it fail.
+//!
+//! All later reads wait behind a waiting `WATCH`, `SELECT`, or script that writes and declares no keys. If
+//! `reconnectOnError` asks for a retry, dependent commands wait for `MAX_WAIT_MS` again after each reconnection.
+//!
+//! Two cases are decided elsewhere. With Sentinels, all commands wait for the next master after `READONLY` or
+//! `MASTERDOWN` (`Machine::on_refused`). A write of a client with `role: 'slave'` is not retried (`middleware.js`).
 
 use super::order::{Earlier, Keys};
 use super::{Execution, Failure, Flags, Queue, Refusal, Request};

@@ -4,6 +4,19 @@
 //!
 //! Pops, conditional writes such as locks, and the application's scripts are never replayed. They
 //! are held until the promotion is confirmed, and so are all writes if the confirmation is overdue.
+//! `XADD`, transactions that both read and write, and writes with `waitReplicas` or `retry: 'never'`
+//! are held too. A key's time to live counts from the replay.
+//!
+//! A write counts as possibly lost in cases such as these:
+//!
+//! - It is too old when the client reaches the real master. That is usual if the old master stays
+//!   down, because the Sentinels try again only after twice their `failover-timeout`.
+//! - Its replay has no reply when `REPLAY_GRACE_MS` has passed too, or when the app closes the client.
+//! - The master restarts before it replies to the replay, and the write is not safe to retry.
+//! - The master still refuses the replay at `MAX_REPLAY_AGE_MS`, and another command waits for it.
+//! - The app has selected another database since the write.
+//!
+//! A client that closes before it reaches the real master gives no warning.
 
 use super::{Execution, Flags, Request};
 use crate::outbox::ReplayCounts;

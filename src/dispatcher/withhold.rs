@@ -4,6 +4,9 @@
 //! failover may have begun, the replies to writes that were already in flight are not delivered either. If the master
 //! stays, they are delivered then. Otherwise `reconnect.rs` delivers them if the next master has the write, and sends the
 //! write there if it does not. Later replies wait too, so that all are delivered in order.
+//!
+//! If it is unknown whether the next master has a write such as `INCR`, the caller gets the old
+//! master's reply, and the write counts as possibly lost.
 
 use super::{Queue, Request};
 use crate::resp::Tape;

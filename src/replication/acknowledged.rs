@@ -2,6 +2,10 @@
 //!
 //! Only counts are kept. Old counts are merged, which bounds the memory and can only make the result too high.
 //! After a crash, the last writes have no offset yet, so they count as lost even if the next master has them.
+//!
+//! If a restarted master reports no offset for its data, all writes count as lost. If the master has changed twice
+//! while the client was away, those of the last minute do. The result can be too low if outdated Sentinels make a
+//! former master the master again.
 
 use super::{Position, Replicated, UNKNOWN_OFFSET};
 use crate::time::Millis;

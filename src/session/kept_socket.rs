@@ -7,6 +7,9 @@
 //! No FIN comes while the server's TCP waits to retransmit a reply. That is also so if only the client's delayed
 //! acknowledgement of the last reply was dropped, as is usual for a busy connection. Linux delays that acknowledgement
 //! by up to 40 ms. The check also fails if the server or a proxy has already closed the old connection.
+//!
+//! The check therefore helps a client that is mostly idle, but rarely a process that handles five phone calls per
+//! second or more. The ACL must allow `CLIENT KILL`.
 
 use crate::client::Client;
 use crate::connection::{Connection, close_other};

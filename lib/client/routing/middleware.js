@@ -79,6 +79,7 @@ function resend({ router, sink, subscriber }, { database, main }, limit, send) {
 
 /**
  * Resends a command for as long as `reconnectOnError` asks for it, until the deadline or until the client closes.
+ * That deadline must allow for the delay of `retryStrategy`, and for connecting.
  * @param {CoreParts} core
  * @param {CommandSink} sink
  * @returns {CommandSink}

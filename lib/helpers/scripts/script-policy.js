@@ -2,6 +2,11 @@
 
 // Decides whether the helpers send a script, or its plain commands at once. A script is given up only after plain
 // commands have worked in its place, and then until the app restarts.
+//
+// So after each start, the first helpers with a refused script run after later commands, and fail if one of
+// those is `quit()`. If EVAL itself is refused, `decrKeyIfExists` turns a counter that expires at that moment
+// into -1, `createHash` ends an open WATCH on a client with `sharedWatch: false`, and `purgeCalls` checks and
+// releases its lock in two steps.
 
 const { RECORDS_PREFIX } = require('./run-once');
 const { refusesEval } = require('./script-refusal');

@@ -2,6 +2,7 @@
 
 // Decides whether plain commands may replace a script that has failed. They may only after a refusal, because a
 // proxy that loses its server also replies with an error. For an unknown error, the refusal is inferred from probes.
+// If that inference is wrong, and the script has run, its write runs twice.
 
 /** @import { Client } from '../types' */
 

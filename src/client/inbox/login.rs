@@ -4,7 +4,8 @@
 //! So an unknown subcommand of `CLIENT` follows each `AUTH` on an open connection. The server rejects that before it
 //! looks at permissions or at its own state, and the error quotes it. The error of a `PING` could be mistaken for that
 //! of `AUTH`, and some proxies close the connection at a wholly unknown command. The handshake shows whether a proxy
-//! passes `CLIENT`.
+//! passes `CLIENT`. If a proxy closes the connection only at unknown subcommands, each such login costs the
+//! connection, and writes in flight can fail.
 
 use super::{Current, Inbox};
 use crate::client::end::ReadError;

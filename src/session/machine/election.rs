@@ -7,6 +7,10 @@
 //! Only a connection that follows an outage waits. Otherwise one Sentinel that is cut off from a working master
 //! would delay every new client and every reconnection.
 //!
+//! A slow reconnection also counts as an outage (`is_outage` in `retry.rs`), so such a Sentinel can still delay a
+//! client although the master never stopped. Held writes count towards `queueMaxCommands`, and wait for the next
+//! connection if this one breaks.
+//!
 //! [`Answer::may_replace`]: crate::sentinel::Answer::may_replace
 
 use super::{FAILOVER_CHECK_INTERVAL_MS, Machine};

@@ -8,7 +8,10 @@
 //! address still leads to a replica, the client keeps the old connection, which serves reads.
 //!
 //! To notice that its node has become a replica, a client without heartbeats or subscriptions sends `ROLE` together
-//! with the first command after a pause.
+//! with the first command after a pause. If the node is a replica, that command can take up to two seconds longer.
+//!
+//! With `socketTimeout`, the client also looks for another master if the node hangs. If the address changes only after
+//! that timeout, finding the new master can take `connectTimeout` plus ten seconds.
 
 mod calls;
 mod connection;

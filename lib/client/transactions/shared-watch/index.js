@@ -31,6 +31,9 @@
 // A wrong guess usually costs a needless null or a delay. But an update can be lost: if a key changes just before it is
 // watched again, if it has changed before another caller's `unwatch()`, or if its caller is late, as after an outage.
 //
+// The transactions of several callers are sent one round trip apart. Other writes and a new `watch()` wait
+// behind them, and can reach their deadline or the queue limits.
+//
 // This file is the folder's only entry, and the only one that sends commands. The example needs the first four owners:
 //
 //   owner                       state

@@ -7,7 +7,8 @@
 //   multi().set('k', 1).exec()    The repetition has no watch, so only this file makes it return null.
 //
 // Other callers lose their watches in the same way, without seeing an error. So the next transaction with any key that
-// was watched conflicts, however long the outage has lasted.
+// was watched conflicts, however long the outage has lasted. After a rejected `unwatch()`, one transaction can
+// also wait for 0.9 seconds.
 
 /**
  * `waiting`: a caller that has not seen the rejection may have watched the key.
