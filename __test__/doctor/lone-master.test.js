@@ -3,7 +3,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { runChecks } = require('../../cli/checks');
-const { textOf } = require('../consumers/docs');
+const { textOf } = require('../support/docs');
 const { healthyFacts, standaloneFacts } = require('../support/doctor-facts');
 const { NODE_CASES } = require('../support/doctor-node-cases');
 const { SENTINEL_CASES } = require('../support/doctor-sentinel-cases');

@@ -5,7 +5,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { textOf } = require('../consumers/docs');
+const { textOf } = require('../support/docs');
 const { redisFor } = require('../support/fixtures');
 const { helpersFor, urlOf } = require('../support/people-on-hold');
 

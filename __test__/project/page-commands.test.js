@@ -11,7 +11,7 @@ const { scripts } = require('../../package.json');
 const { projectFiles } = require('../../scripts/common/project-files');
 const { ROOT } = require('../../scripts/common/root');
 const { FILE: REFERENCE, commandsPage } = require('../../scripts/generate/commands');
-const { textOf } = require('../consumers/docs');
+const { textOf } = require('../support/docs');
 
 const PAGES = projectFiles((name) => name.endsWith('.md') && name !== 'docs/THIRD_PARTY.md');
 const TEXT = PAGES.map(textOf).join('\n');

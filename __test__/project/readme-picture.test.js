@@ -2,7 +2,7 @@
 
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
-const { textOf } = require('../consumers/docs');
+const { textOf } = require('../support/docs');
 
 it("the README's picture and table agree on the writes that are rejected in a hang", () => {
   const rejected = /^\| the master hangs .*/m.exec(textOf('README.md'))[0].split('|')[5].trim();

@@ -7,7 +7,7 @@ const { it } = require('node:test');
 const { ORIGINAL, OWN } = require('../../bench/clients');
 const { TYPICAL, summary } = require('../../bench/sections/calls');
 const { readmeSection } = require('../chaos/report/page');
-const { textOf } = require('../consumers/docs');
+const { textOf } = require('../support/docs');
 
 const RESULTS = textOf('README.md').split('<!-- chaos:begin -->')[1].split('<!-- bench:begin -->')[0];
 

@@ -3,7 +3,7 @@
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const { Redis } = require('../..');
-const { textOf } = require('../consumers/docs');
+const { textOf } = require('../support/docs');
 
 it('the fields that SECURITY.md logs have the address and no secret', (t) => {
   const [, code] = /^```js\n(.+?)^```/ms.exec(textOf('SECURITY.md'));

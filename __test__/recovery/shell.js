@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
 const fs = require('node:fs');
 const { promisify } = require('node:util');
-const { textOf } = require('../consumers/docs');
+const { textOf } = require('../support/docs');
 const { AOF, PASSWORD, RDB, end, start } = require('./deployment');
 
 /** @import { Host } from './deployment' */

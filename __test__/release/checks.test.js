@@ -19,7 +19,7 @@ const { copyProjectFiles } = require('../../scripts/common/project-files');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startServers } = require('../../scripts/smoke-test/servers');
-const { commandsWith } = require('../consumers/docs');
+const { commandsWith } = require('../support/docs');
 const { version } = require('../../package.json');
 
 const ADDON = path.join(ROOT, binaryName());
