@@ -1,6 +1,7 @@
 'use strict';
 
-const INTERVAL_MS = 5;
+const { pauseAfter } = require('../../scripts/servers/poll');
+
 /** Far more than any condition needs on a busy machine, and less than the time limit of a test. */
 const TIMEOUT_MS = 110_000;
 
@@ -10,10 +11,11 @@ const TIMEOUT_MS = 110_000;
  * @param {{timeout?: number}} [options] in ms
  */
 async function pollUntil(check, { timeout = TIMEOUT_MS } = {}) {
-  const deadline = performance.now() + timeout;
+  const start = performance.now();
   while (!(await check())) {
-    if (performance.now() > deadline) throw new Error(`still false after ${timeout} ms: ${check}`);
-    await new Promise((resolve) => setTimeout(resolve, INTERVAL_MS));
+    const waited = performance.now() - start;
+    if (waited > timeout) throw new Error(`still false after ${timeout} ms: ${check}`);
+    await pauseAfter(waited);
   }
 }
 
