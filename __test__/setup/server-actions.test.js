@@ -1,4 +1,4 @@
-// test: quick
+// test: quick no-server
 'use strict';
 
 // The table of actions in server.sh agrees with the opening comment and with the usage of both scripts.

@@ -1,4 +1,4 @@
-// test: quick
+// test: quick no-server
 'use strict';
 
 // What server.sh decides by itself when it starts a node.

@@ -1,4 +1,4 @@
-// test: quick
+// test: quick no-server
 'use strict';
 
 // What server.sh tells servers.sh about its server. start-decision.test.js tests what follows from these replies.

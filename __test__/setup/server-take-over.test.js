@@ -1,4 +1,4 @@
-// test: quick
+// test: quick no-server
 'use strict';
 
 // When `server.sh take-over` has its Sentinel promote a replica. stopped-master.test.js does that with real servers.

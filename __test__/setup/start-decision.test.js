@@ -1,4 +1,4 @@
-// test: quick
+// test: quick no-server
 'use strict';
 
 // Which servers servers.sh starts, and in which order, for given replies of server.sh. stopped-replicas.test.js has

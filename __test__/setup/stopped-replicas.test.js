@@ -1,4 +1,4 @@
-// test: quick
+// test: quick no-server
 'use strict';
 
 // Which snapshots of stopped replicas keep servers.sh from starting the master.

@@ -36,6 +36,8 @@ const WORDS = [
   'client',
   // It takes several minutes, so it starts first even on a machine that has not recorded its time.
   'early',
+  // It starts no Redis, so `--newer-servers` does not repeat it, although it is quick.
+  'no-server',
   // It is part of `--quick`, so it must not load an npm package or download a program.
   'quick',
   // It tests what differs between versions of Node.js, such as Node-API, V8, TLS or modules. So `--also` repeats it.
@@ -127,6 +129,7 @@ const declares = (word) => (file) => declarationOf(file).includes(word);
 const dependsOnNodeVersion = declares('runtime');
 const dependsOnServer = declares('server');
 const isQuick = declares('quick');
+const isRepeatedOnValkey = (/** @type {string} */ file) => isQuick(file) && !declares('no-server')(file);
 const isSlow = declares('slow');
 const startsEarly = declares('early');
 
@@ -160,7 +163,7 @@ module.exports = {
   dependsOnNodeVersion,
   dependsOnServer,
   downloadsOf,
-  isQuick,
+  isRepeatedOnValkey,
   isSensitiveToDelays,
   isSlow,
   partOf,
