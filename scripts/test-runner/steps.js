@@ -1,5 +1,7 @@
 'use strict';
 
+const { spawn } = require('node:child_process');
+const { once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
 const { toolScript } = require('../common/npm-packages');
@@ -9,7 +11,7 @@ const { ROOT } = require('../common/root');
 const { run } = require('../common/run');
 const { muslNode } = require('../cross/musl');
 const { nodeProgram } = require('../downloads/node-versions');
-const { temporaryFolder } = require('../servers/child-registry');
+const { adopt, temporaryFolder } = require('../servers/child-registry');
 const { condaLinter, condaServer } = require('../servers/conda-forge');
 const { timeoutOf } = require('./files');
 const { runFile } = require('./run-file');
@@ -17,7 +19,12 @@ const { oneCheck, total, withExitCode } = require('./results');
 const { recordTimes, runAll } = require('./schedule');
 
 /** @typedef {import('./results').Counts} Counts */
-/** @typedef {{name: string, execute: () => Promise<Counts>}} Step */
+/**
+ * @typedef {object} Step
+ * @property {string} name
+ * @property {() => Promise<Counts>} execute
+ * @property {string[]} [compilation] the arguments of a cargo command that compiles what the step needs
+ */
 
 /** Lines of the `spec` reporter that the summary of `npm test` replaces. */
 const FILE_SUMMARY = /^ℹ (?:tests|suites|pass|fail|cancelled|skipped|todo|duration_ms) [\d.]+\n/gm;
@@ -41,10 +48,10 @@ function sum(text, pattern) {
   return [...text.matchAll(pattern)].reduce((all, match) => all + Number(match[1]), 0);
 }
 
+const CARGO_TEST = ['test', '--locked', '--no-default-features'];
+
 async function cargoTest() {
-  const { code, output } = await run('cargo', ['test', '--locked', '--no-default-features'], {
-    capture: true
-  });
+  const { code, output } = await run('cargo', CARGO_TEST, { capture: true });
   const counts = {
     passed: sum(output, /^test result:.* (\d+) passed/gm),
     failed: sum(output, /^test result:.* (\d+) failed/gm),
@@ -61,13 +68,12 @@ function rustLintSteps() {
   // It is `cargo test` that checks that the core does not use these crates.
   const core = ['--no-default-features', '--features', 'napi/napi8,napi-derive/default'];
   const deny = ['--', '-D', 'warnings'];
+  /** @type {(name: string, args: string[]) => Step} */
+  const step = (name, args) => ({ name, execute: () => check('cargo', args), compilation: args });
   return [
     { name: 'cargo fmt', execute: () => check('cargo', ['fmt', '--check']) },
-    { name: 'cargo clippy', execute: () => check('cargo', [...clippy, ...deny]) },
-    {
-      name: 'cargo clippy, core without Node.js',
-      execute: () => check('cargo', [...clippy, ...core, ...deny])
-    }
+    step('cargo clippy', [...clippy, ...deny]),
+    step('cargo clippy, core without Node.js', [...clippy, ...core, ...deny])
   ];
 }
 
@@ -125,11 +131,27 @@ function lintSteps() {
  */
 function toolSteps(parts) {
   const [rust, lint] = ['rust', 'lint'].map((part) => parts.includes(part));
+  const compilation = [...CARGO_TEST, '--no-run'];
   return [
+    ...(rust ? [{ name: 'cargo test, core without Node.js', execute: cargoTest, compilation }] : []),
     ...(rust || lint ? rustLintSteps() : []),
-    ...(rust ? [{ name: 'cargo test, core without Node.js', execute: cargoTest }] : []),
     ...(lint ? lintSteps() : [])
   ];
+}
+
+/**
+ * Compiles for these steps with the lowest priority, in the time that the build and the JavaScript tests leave idle.
+ * The steps themselves report any failure.
+ * @param {Step[]} steps
+ */
+async function compileAhead(steps) {
+  for (const { compilation } of steps) {
+    if (!compilation) continue;
+    const cargo = spawn('nice', ['-n', '19', 'cargo', ...compilation], { cwd: ROOT, stdio: 'ignore' });
+    adopt(cargo);
+    cargo.unref();
+    await once(cargo, 'exit').catch(() => undefined);
+  }
 }
 
 /** @param {Counts} counts */
@@ -198,4 +220,4 @@ function nodeStep(candidates, { pattern, version, server, musl, timeout, records
   return { name: `JavaScript tests${runtime}${server ? `, ${server}` : ''}`, execute };
 }
 
-module.exports = { nodeStep, toolSteps };
+module.exports = { compileAhead, nodeStep, toolSteps };
