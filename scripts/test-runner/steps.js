@@ -48,7 +48,15 @@ function sum(text, pattern) {
   return [...text.matchAll(pattern)].reduce((all, match) => all + Number(match[1]), 0);
 }
 
-const CARGO_TEST = ['test', '--locked', '--no-default-features'];
+/** The long simulations save more time than this optimization costs. Assertions and overflow checks stay on. */
+const FOR_LONG_TESTS = ['debug=false', 'incremental=false', 'package.redis-native.opt-level=1'].flatMap(
+  (setting) => ['--config', `profile.test.${setting}`]
+);
+/** Without `--lib`, cargo would compile the crate once more for documentation tests, of which there are none. */
+const CARGO_TEST = [
+  ...['test', '--locked', '--no-default-features', '--lib'],
+  ...(process.env.LONG_TESTS ? FOR_LONG_TESTS : [])
+];
 
 async function cargoTest() {
   const { code, output } = await run('cargo', CARGO_TEST, { capture: true });
