@@ -93,7 +93,7 @@ class Site {
     site.holder = spawn('unshare', [...flags, path.join(__dirname, 'machines.sh'), ROOT, node], { env });
     t.after(() => site.holder.kill('SIGKILL'));
     await follow(site.holder).ready();
-    tarball ??= packWithBinary(host().abi, temporaryFolder('site-package-'));
+    tarball ??= process.env.PACKED_TARBALL ?? packWithBinary(host().abi, temporaryFolder('site-package-'));
     fs.copyFileSync(await tarball, path.join(folder, 'package.tgz'));
     await site.sh(`mkdir -p node_modules/.bin node_modules/${OURS}; cp ${__dirname}/app.js .
       tar -xzf package.tgz --strip-components 1 -C node_modules/${OURS}

@@ -4,6 +4,8 @@ const { execFile } = require('node:child_process');
 const path = require('node:path');
 
 const BIN = path.join(__dirname, '..', '..', 'cli', 'redis-native.js');
+/** A whole `npm test` provides the bundled command, which starts faster. */
+const COMMAND = process.env.PACKED_COMMAND ?? BIN;
 
 /** Returns the environment of this process without the variables that configure a client. */
 function bareEnvironment() {
@@ -27,7 +29,7 @@ const inOneLine = (text) => text.replace(/\s+/g, ' ');
 function runCommand(args, { cwd, env = {} } = {}) {
   return new Promise((resolve) => {
     const options = { cwd, env: { ...bareEnvironment(), ...env } };
-    const child = execFile(process.execPath, [BIN, ...args], options, (error, stdout, stderr) => {
+    const child = execFile(process.execPath, [COMMAND, ...args], options, (error, stdout, stderr) => {
       resolve({ code: error ? (error.code ?? error.signal) : 0, stdout, stderr });
     });
     child.stdin.end();
