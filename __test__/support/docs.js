@@ -11,7 +11,6 @@ const PAGES = [
   'docs/installation.md',
   'docs/production.md',
   'docs/helpers.md',
-  'docs/recipes.md',
   'docs/rare-cases.md'
 ];
 
