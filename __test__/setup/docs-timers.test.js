@@ -1,7 +1,7 @@
 // test: download:servers
 'use strict';
 
-// Follows the timer recipes of docs/recipes.md. The test starts each service itself, instead of its timer.
+// Installs the timers of docs/maintenance.md. The test starts each service itself, instead of its timer.
 
 const assert = require('node:assert/strict');
 const { spawnSync } = require('node:child_process');
@@ -12,7 +12,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { Site, blocksOf, noSite } = require('./site');
 
 const [ALERT, DOCTOR, BACKUP] = ['Timers', 'Notice a lost replica', 'Back up the data'].map(
-  (heading) => blocksOf('recipes.md', heading)[0]
+  (heading) => blocksOf('maintenance.md', heading)[0]
 );
 const RECEIVER = `require("http").createServer((request, response) => {
   request.on("end", () => response.end()).pipe(fs.createWriteStream("/run/alert"));
