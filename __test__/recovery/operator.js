@@ -6,9 +6,10 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const { toObject } = require('../../scripts/servers/resp-client');
 const { TOOLS_USER } = require('../../scripts/servers/server-config');
+const { sectionOf } = require('../support/docs');
 const { examine } = require('../support/examine');
 const { NAME, NOTICE_MS, end, eraseDisk, start, waitFor } = require('./deployment');
-const { blocksOf, paste, pasteOnAll, sectionOf } = require('./shell');
+const { blocksOf, paste, pasteOnAll } = require('./shell');
 
 /** @import { Deployment, Host } from './deployment' */
 /** @typedef {'page' | 'promotion' | 'precaution' | 'last master' | 'quick way'} Way */
@@ -177,7 +178,7 @@ async function restoreCopy({ hosts, shape }, { host, folder, appendOnly }) {
   await startServers(hosts, host);
   if (!needsSnapshot) return;
 
-  const commands = sectionOf('Use a snapshot').match(/(?<=`)cli [^`]+/g) ?? [];
+  const commands = sectionOf('docs/recovery.md', 'Use a snapshot').match(/(?<=`)cli [^`]+/g) ?? [];
   assert.equal(await paste(host, commands.join('\n')), 'OK\nOK\n');
 }
 

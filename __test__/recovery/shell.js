@@ -2,26 +2,20 @@
 
 // Runs the commands of docs/recovery.md for one node.
 
-const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
 const fs = require('node:fs');
 const { promisify } = require('node:util');
-const { textOf } = require('../support/docs');
+const { commandsUnder } = require('../support/docs');
 const { AOF, PASSWORD, RDB, end, start } = require('./deployment');
 
 /** @import { Host } from './deployment' */
-
-const SECTIONS = textOf('docs/recovery.md').split(/^##+ /m);
-
-/** @param {string} heading the beginning of one */
-const sectionOf = (heading) => SECTIONS.find((text) => text.startsWith(heading)) ?? assert.fail(heading);
 
 /**
  * @param {string} heading
  * @returns {string[]} the blocks of commands below it, with this deployment's file names
  */
 const blocksOf = (heading) =>
-  [...sectionOf(heading).matchAll(/^```\n(.*?)^```$/gms)].map(([, commands]) =>
+  commandsUnder('docs/recovery.md', heading).map((commands) =>
     commands.replace('RDB=dump.rdb AOF=appendonly.aof', `RDB=${RDB} AOF=${AOF}`)
   );
 
@@ -71,4 +65,4 @@ async function paste(host, commands) {
 /** @type {(hosts: Host[], commands: string) => Promise<string[]>} */
 const pasteOnAll = (hosts, commands) => Promise.all(hosts.map((host) => paste(host, commands)));
 
-module.exports = { blocksOf, paste, pasteOnAll, sectionOf };
+module.exports = { blocksOf, paste, pasteOnAll };

@@ -16,6 +16,7 @@ const { ROOT } = require('../../scripts/common/root');
 const { packWithBinary } = require('../../scripts/pack');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { condaServer } = require('../../scripts/servers/conda-forge');
+const { commandsUnder } = require('../support/docs');
 const { complaints } = require('../support/examine');
 const { unlessLongRun } = require('../support/long-tests');
 
@@ -61,13 +62,9 @@ const noProxy = lacksProxy || unlessLongRun;
 /** How many sites a test file runs at once. With more, it would starve the files that run beside it. */
 const ONE_PER_CORE = Math.max(2, os.availableParallelism());
 
-/** @returns {string[]} the shell commands of the section whose heading starts with this text */
-function blocksOf(page, heading) {
-  const sections = fs.readFileSync(path.join(ROOT, 'docs', page), 'utf8').split(/^##+ /m);
-  const section = sections.find((text) => text.startsWith(heading)) ?? assert.fail(heading);
-  const blocks = [...section.matchAll(/^```(\w*)\n(.*?)\n```$/gms)];
-  return blocks.filter(([, language]) => !language).map(([, , code]) => code);
-}
+/** @returns {string[]} the commands of a section in docs/, without their last line end, so that a test can append to them */
+const blocksOf = (page, heading) =>
+  commandsUnder(`docs/${page}`, heading).map((commands) => commands.trimEnd());
 
 let tarball;
 

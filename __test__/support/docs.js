@@ -1,5 +1,7 @@
 'use strict';
 
+// Reads the manual for the tests that run its commands. A page is a path relative to the repository.
+
 const fs = require('node:fs');
 const path = require('node:path');
 const { ROOT } = require('../../scripts/common/root');
@@ -19,13 +21,31 @@ const textOf = (page) => fs.readFileSync(path.join(ROOT, page), 'utf8');
 
 /**
  * @param {string} page
+ * @param {string} heading its beginning
+ * @returns {string} the text from that heading to the next one of any level
+ */
+function sectionOf(page, heading) {
+  const sections = textOf(page).split(/^##+ /m);
+  const section = sections.find((text) => text.startsWith(heading));
+  if (section === undefined) throw new Error(`${page} has no heading that starts with "${heading}"`);
+  return section;
+}
+
+/**
+ * @param {string} text
  * @returns {string[]} what readers copy into a shell: each block of code that names no language
  */
-function commandsOf(page) {
-  return [...textOf(page).matchAll(/^```(\w*)\n(.*?)^```$/gms)]
+function commandsIn(text) {
+  return [...text.matchAll(/^```(\w*)\n(.*?)^```$/gms)]
     .filter(([, language]) => language === '')
     .map(([, , code]) => code);
 }
+
+/** @param {string} page */
+const commandsOf = (page) => commandsIn(textOf(page));
+
+/** @type {(page: string, heading: string) => string[]} */
+const commandsUnder = (page, heading) => commandsIn(sectionOf(page, heading));
 
 /**
  * @param {string} page
@@ -38,4 +58,4 @@ function commandsWith(page, part) {
   return found[0];
 }
 
-module.exports = { PAGES, commandsOf, commandsWith, textOf };
+module.exports = { PAGES, commandsOf, commandsUnder, commandsWith, sectionOf, textOf };
