@@ -1,44 +1,9 @@
 'use strict';
 
-const { execFile } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { promisify } = require('node:util');
+const { runInProject } = require('../../scripts/common/run-in-project');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { cached } = require('../../scripts/servers/cache');
-
-const execute = promisify(execFile);
-
-/** Some of them compile the package. */
-const LIMIT_MS = 10 * 60_000;
-
-/** What `npm run` tells its children of this repository. The settings of `onlyRegistry` are handed on. */
-const OF_REPOSITORY = /^npm_(?!config_(?:registry|userconfig|globalconfig|cache)$)|^NODE_OPTIONS$/i;
-
-const cleanEnvironment = () =>
-  Object.fromEntries(Object.entries(process.env).filter(([name]) => !OF_REPOSITORY.test(name)));
-
-/**
- * @param {string} folder
- * @param {string[]} command
- * @param {NodeJS.ProcessEnv} [env]
- * @returns {Promise<string>} what it printed
- * @throws {Error} with all that it printed, if it fails
- */
-async function run(folder, [program, ...args], env = {}) {
-  const options = {
-    cwd: folder,
-    timeout: LIMIT_MS,
-    env: { ...cleanEnvironment(), ...env },
-    maxBuffer: 2 ** 26
-  };
-  try {
-    return (await execute(program, args, options)).stdout;
-  } catch (error) {
-    const { message, stdout = '' } = /** @type {any} */ (error);
-    throw new Error([message, stdout].join('\n').trim());
-  }
-}
 
 /**
  * A fresh project that finds the packages under test in the given registry, and everything else where
@@ -88,18 +53,4 @@ function addTrial(folder) {
   fs.copyFileSync(require.resolve('../../scripts/smoke-test/smoke-test'), path.join(folder, 'smoke-test.js'));
 }
 
-/**
- * A program from npm, kept in the cache.
- * @param {string} spec `name@version`
- * @param {string} file inside the package
- * @returns {Promise<string>}
- */
-async function npmTool(spec, file) {
-  const home = await cached(`npm-${spec.replaceAll(/[@/]+/g, '-')}`, async (staging) => {
-    const flags = ['--no-audit', '--no-fund', '--ignore-scripts', '--loglevel=error'];
-    await run(staging, ['npm', 'install', '--prefix', staging, ...flags, spec]);
-  });
-  return path.join(home, 'node_modules', spec.replace(/(?<=.)@[^@]*$/, ''), file);
-}
-
-module.exports = { addTrial, createProject, npmTool, onlyRegistry, run, write };
+module.exports = { addTrial, createProject, onlyRegistry, run: runInProject, write };

@@ -4,7 +4,7 @@
 
 const path = require('node:path');
 const { latestOf, nodeProgram } = require('../../scripts/downloads/node-versions');
-const { npmTool } = require('./project');
+const { npmTool } = require('../../scripts/downloads/npm-tool');
 
 /** What jambonz' apps run on. */
 const node24 = () => nodeProgram(String(latestOf('24')));

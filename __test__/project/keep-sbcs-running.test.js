@@ -13,7 +13,8 @@ const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { textOf } = require('../support/docs');
-const { npmTool, run, write } = require('../consumers/project');
+const { npmTool } = require('../../scripts/downloads/npm-tool');
+const { run, write } = require('../consumers/project');
 const { PM2_VERSIONS } = require('../support/pm2-versions');
 const { pollUntil } = require('../support/poll-until');
 

@@ -6,7 +6,8 @@ const path = require('node:path');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePort } = require('../../scripts/servers/free-ports');
 const { pollUntilNo } = require('../../scripts/servers/poll');
-const { npmTool, onlyRegistry, write } = require('../consumers/project');
+const { npmTool } = require('../../scripts/downloads/npm-tool');
+const { onlyRegistry, write } = require('../consumers/project');
 
 /**
  * An empty registry on this machine, which asks no other, until this process ends.

@@ -7,7 +7,8 @@ const path = require('node:path');
 const { say } = require('../../scripts/common/output');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
-const { npmTool, run } = require('../consumers/project');
+const { npmTool } = require('../../scripts/downloads/npm-tool');
+const { run } = require('../consumers/project');
 
 /** They compile, or need Docker or a Mac. The nightly workflow runs them on GitHub. */
 const JOBS_LEFT_OUT = ['build', 'container', 'images', 'macos', 'test'];

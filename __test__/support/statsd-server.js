@@ -11,7 +11,7 @@ const path = require('node:path');
 const { createInterface } = require('node:readline');
 const { adopt, temporaryFolder } = require('../../scripts/servers/child-registry');
 const { freePorts } = require('../../scripts/servers/free-ports');
-const { npmTool } = require('../consumers/project');
+const { npmTool } = require('../../scripts/downloads/npm-tool');
 const { pollUntil } = require('./poll-until');
 
 const HOST = '127.0.0.1';

@@ -5,7 +5,7 @@
 const { execFile } = require('node:child_process');
 const path = require('node:path');
 const { promisify } = require('node:util');
-const { npmTool } = require('../../__test__/consumers/project');
+const { npmTool } = require('../downloads/npm-tool');
 const { unpacked } = require('../downloads/debian');
 const { say } = require('../common/output');
 const { latestOf, nodeProgram } = require('../downloads/node-versions');

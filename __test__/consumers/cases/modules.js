@@ -7,7 +7,8 @@ const { host } = require('../../../lib/connection/native/host');
 const { toolScript } = require('../../../scripts/common/npm-packages');
 const { packWithBinary } = require('../../../scripts/pack');
 const { temporaryFolder } = require('../../../scripts/servers/child-registry');
-const { createProject, npmTool, run, write } = require('../project');
+const { npmTool } = require('../../../scripts/downloads/npm-tool');
+const { createProject, run, write } = require('../project');
 
 /** @typedef {import('../index').Context} Context */
 

@@ -1,6 +1,7 @@
 'use strict';
 
-const { npmTool, run } = require('../project');
+const { npmTool } = require('../../../scripts/downloads/npm-tool');
+const { run } = require('../project');
 
 /** @typedef {import('../index').Context} Context */
 

@@ -1,7 +1,8 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { addTrial, createProject, npmTool, run, write } = require('../project');
+const { npmTool } = require('../../../scripts/downloads/npm-tool');
+const { addTrial, createProject, run, write } = require('../project');
 const { VERSIONS, nodeProgram } = require('../../../scripts/downloads/node-versions');
 const { judge } = require('../../../scripts/smoke-test/result');
 
