@@ -1,5 +1,7 @@
 'use strict';
 
+// Findings about ACLs and passwords. `node-denied` is ok, but advisory if there are Sentinels and a node denies INFO.
+
 const { fromText, isLoopback } = require('../shared/address');
 const { DOCS } = require('../shared/docs');
 const { about, aboutEach, advisory, appFailure, ok, warning } = require('./finding');

@@ -1,5 +1,7 @@
 'use strict';
 
+// Compares what the Sentinels report. `sentinels-disagree` is a failure, but only a warning during a failover.
+
 const { about, appFailure, ok, warning } = require('./finding');
 const { isFailoverNear } = require('../facts/server-state');
 const { failoverOutlook } = require('./failover-outlook');

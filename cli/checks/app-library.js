@@ -1,6 +1,9 @@
 'use strict';
 
 // Findings about an app that does not run this package.
+//
+// `app-not-swapped` is a failure if the missing swap keeps the app from connecting. It is a warning if the app could
+// not connect after the swap, or if a restart would undo the swap. Otherwise it is advisory.
 
 const { DOCS } = require('../shared/docs');
 const { advisory, appFailure, warning } = require('./finding');

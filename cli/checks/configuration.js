@@ -1,5 +1,8 @@
 'use strict';
 
+// Findings about the app's variables. `unknown-variable` is a failure if the misspelled name may keep the app from
+// connecting, and `apps-user` if that user is disabled. Otherwise both are warnings.
+
 const { describeUnknownVariable } = require('../../lib/helpers/diagnostics/variables');
 const { describeUnpaired } = require('../../lib/options/environment/tls');
 const { toText } = require('../shared/address');

@@ -1,6 +1,10 @@
 'use strict';
 
 // Findings about clients without Sentinel support, such as drachtio, mediajam and redis-cli.
+//
+// Such a client needs the proxy once a migration has begun, so `client-direct` is ok before that. With the Sentinel
+// variables, it is a failure. For redis-cli, `client-direct` and `proxy-unusable` are at most warnings.
+// `client-not-inspected` is a warning only if the client needs the proxy, and the proxy is not running.
 
 const { about, appFailure, failoverFailure, ok, warning } = require('./finding');
 const { counted } = require('../terminal/text');

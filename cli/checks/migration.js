@@ -1,5 +1,8 @@
 'use strict';
 
+// Findings about a migration from one Redis. With the Sentinel variables, `move-unfinished` is a failure until `move
+// lock` has run. Otherwise it is a warning.
+
 const { PAGE } = require('../facts/migration-progress');
 const { about, appFailure, consequenceIf, failoverFailure, warning } = require('./finding');
 const { exclusionOf, hasCandidate, isLost } = require('../facts/server-state');

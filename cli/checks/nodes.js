@@ -1,5 +1,8 @@
 'use strict';
 
+// Findings about the data nodes. `replica-unreachable` and `replica-refuses-credentials` are failures if a failover may
+// promote that replica, and otherwise warnings. `loading` is only a warning for a replica with Sentinels.
+
 const { fromText } = require('../shared/address');
 const { DOCS } = require('../shared/docs');
 const { about, aboutEach, appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');

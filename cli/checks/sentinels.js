@@ -1,5 +1,7 @@
 'use strict';
 
+// Findings about the Sentinels. `sentinel-unreachable` is a warning, or a failure if too few Sentinels remain.
+
 const { aboutEach, appFailure, consequenceIf, failoverFailure, ok, warning } = require('./finding');
 const { counted } = require('../terminal/text');
 const { isSentinel, majorityOf, majorityText } = require('./majority');

@@ -1,5 +1,8 @@
 'use strict';
 
+// Findings about certificates and handshakes. `tls-expires-soon` is a warning for a server's certificate, and advisory
+// for any other. `clock` is a failure if a certificate's dates suggest a wrong clock.
+
 const { DOCS } = require('../shared/docs');
 const { counted } = require('../terminal/text');
 const { aboutEach, advisory, appFailure, ok, warning } = require('./finding');

@@ -2,6 +2,9 @@
 
 // A Sentinel starts a failover if its quorum reports the master as down (`sentinelCheckObjectivelyDown`). It leads
 // if that quorum, and the majority of all Sentinels that it knows, vote for it (`sentinelGetLeader`).
+//
+// `quorum-too-large` and `quorum-check` are only warnings if a Sentinel could still lead a failover, and `votes-denied`
+// is advisory if enough votes remain.
 
 const { fromText } = require('../../shared/address');
 const { about, advisory, consequenceIf, failoverFailure, ok, warning } = require('../finding');

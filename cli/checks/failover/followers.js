@@ -2,6 +2,8 @@
 
 // The new master keeps the replicas that are chained to it. The leader sends it the others that it can reach
 // (`sentinelFailoverReconfNextSlave`). Each of them has to log in again.
+//
+// `cannot-rejoin` is only advisory for a replica that the Sentinels would not select.
 
 const { aboutEach, advisory, afterwards, failoverFailure } = require('../finding');
 const { isAvailable } = require('../../facts/server-state');

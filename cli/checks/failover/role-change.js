@@ -1,6 +1,8 @@
 'use strict';
 
 // A Sentinel changes a node's role with one transaction (`sentinelSendSlaveOf`), which any of its commands can abort.
+//
+// `promotion-impossible` is only advisory for a replica that the Sentinels would not select.
 
 const { aboutEach, advisory, afterwards, failoverFailure } = require('../finding');
 const { nameArgument } = require('../commands');

@@ -2,6 +2,9 @@
 
 // A Sentinel takes each address for a process of its own, and each replica for one of its master. It compares neither
 // run ids nor replication ids, so this step does.
+//
+// If no leader would select the replica, `node-listed-twice` is advisory, and `replica-foreign` is a warning. A master
+// that is listed twice is a failure, unless the failover is planned.
 
 const { fromText } = require('../../shared/address');
 const { about, advisory, failoverFailure, warning } = require('../finding');
