@@ -3,6 +3,11 @@
 // Decides whether the addon turns a large text into an external string or into a copy on V8's heap. An external string
 // costs no copy, but only a full garbage collection frees it, and that visits all of the app's objects. A minor
 // collection frees a copy. The decision depends on the heap, so it applies to all clients of this thread.
+//
+// A large text is an ASCII reply of 128 KiB or more. It is copied if the app has many small old objects, if its large
+// old objects take less room than those, and if the heap has had enough room at every decision. Both
+// `--max-old-space-size` and `--max-semi-space-size` add to that room. Even then, the addon copies no text of a batch
+// that has more than 4 MiB of them (src/binding/exchange.rs). A burst that arrives in smaller batches is copied.
 
 const { loadNative } = require('../native/find-native');
 
