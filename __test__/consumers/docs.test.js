@@ -48,13 +48,17 @@ const BLOCKS = {
   swap: commandsWith('MIGRATION.md', 'node_modules/.bin/redis-native swap\n'),
   doctor: commandsWith('MIGRATION.md', 'node_modules/.bin/redis-native doctor'),
   undo: commandsWith('MIGRATION.md', 'swap --undo'),
-  swapAll: commandsWith('docs/recipes.md', 'for app in'),
+  swapAll: commandsWith('MIGRATION.md', 'for app in'),
   swapPublished: commandsWith('docs/installation.md', `npx ${OURS} swap`),
   install: commandsWith('docs/installation.md', `npm install ${OURS}`),
   findAddon: commandsWith('docs/installation.md', 'grep node_modules/')
 };
-/** The README's commands that install a tarball. The first release on npm removes them. */
-const WITH_TARBALL = commandsOf('README.md').filter((commands) => commands.includes('$TARBALL'));
+/** The commands that install a tarball. The first release on npm removes them from the README. */
+const WITH_TARBALL = new Set(
+  ['README.md', 'docs/installation.md']
+    .flatMap(commandsOf)
+    .filter((commands) => commands.includes('$TARBALL'))
+);
 /** Commands of the pages that run elsewhere. */
 const ELSEWHERE = [
   ...SLOW_CASES.map(({ block }) => block),
@@ -64,14 +68,13 @@ const ELSEWHERE = [
   'npm run pack:vendor -- --alpine\n',
   // swap/upgrade.test.js runs these two blocks.
   commandsWith('docs/installation.md', '--version'),
-  commandsWith('docs/recipes.md', 'git checkout'),
-  // project/production-servers.test.js runs these two blocks.
+  commandsWith('MIGRATION.md', 'git checkout'),
+  // project/production-servers.test.js runs these three blocks.
+  commandsWith('docs/production.md', 'noeviction'),
   commandsWith('docs/production.md', 'auth-pass'),
   commandsWith('docs/production.md', 'sentinel-pass'),
-  // setup/docs-timers.test.js runs these three blocks.
-  ...['redis-alert@test', 'redis-doctor.timer', 'redis-backup.timer'].map((unit) =>
-    commandsWith('docs/recipes.md', unit)
-  ),
+  // setup/docs-pm2.test.js runs this block, which production.md has too.
+  commandsWith('docs/high-availability.md', 'pm2 delete'),
   // project/demo.test.js runs the demo. The second line runs tests.
   commandsWith('README.md', 'npm run demo')
 ];
@@ -329,7 +332,7 @@ describe('the commands of the installation pages', { skip: noTerminal }, () => {
   for (const commands of WITH_TARBALL) {
     const isSwap = commands.includes(' swap ');
     const name = isSwap ? HELPERS : OURS;
-    itRuns(`install the tarball as ${name}, as the README says`, [commands], async () => {
+    itRuns(`install the tarball as ${name}, as the pages say`, [commands], async () => {
       const app = isSwap ? makeApp('readme-jambonz', empty) : makeApp('readme-other', empty, {});
       const { code, text } = await type(app, commands);
       assert.equal(code, 0, text);

@@ -5,8 +5,10 @@
 const assert = require('node:assert/strict');
 const { execFile, spawn } = require('node:child_process');
 const { once } = require('node:events');
+const fs = require('node:fs');
 const { describe, it } = require('node:test');
 const { promisify } = require('node:util');
+const createHelpers = require('../..');
 const { runChecks, exitCode } = require('../../cli/checks');
 const { linesOf } = require('../../cli/doctor/report');
 const { coloursFor } = require('../../cli/terminal/colours');
@@ -20,6 +22,68 @@ const { pollUntil } = require('../support/poll-until');
 const WRITES = 100;
 const adviceIn = (findings) => findings.find(({ id }) => id === 'quick-restart');
 const roleOf = (node) => node.cli('ROLE').catch(() => []);
+
+/** Runs commands of the page that define `each`, with the deployment's ports in place of the page's hosts. */
+function runOn({ nodes, sentinels, env }, commands, variables) {
+  const portsOf = (servers) => servers.map(({ port }) => port).join(' ');
+  const script = commands
+    .replace('10.0.0.11 10.0.0.12 10.0.0.13', '$ports')
+    .replace('redis-cli', nodes[0].binary.replace(/server$/, 'cli'))
+    .replace('-h $host', '-p $host')
+    .replace(/each -p 26379(.*)/, `ports='${portsOf(sentinels)}'; each$1; ports='${portsOf(nodes)}'`);
+  return promisify(execFile)('sh', ['-c', script], { env: { PATH: process.env.PATH, ...env, ...variables } });
+}
+
+describe('the recommended settings are applied and saved', { concurrency: true }, () => {
+  const rows = textOf('docs/production.md').matchAll(/^\| `([a-z-]+ [^`]+)`/gm);
+  const settings = Array.from(rows, ([, setting]) => setting);
+  const savedBy = (server) => fs.readFileSync(server.config, 'utf8');
+
+  for (const [title, passwords] of [
+    ['without passwords', {}],
+    ['with passwords', { password: 'c0ffee', sentinelPassword: 'f00d' }]
+  ]) {
+    it(title, async (t) => {
+      const args = ['maxmemory-policy allkeys-lru'];
+      const deployment = await sentinelsFor(t, { replicas: 1, sentinels: 2, quorum: 1, args, ...passwords });
+      const { nodes, sentinels } = deployment;
+
+      const { stderr } = await runOn(deployment, commandsWith('docs/production.md', 'noeviction'));
+      assert.equal(stderr, '');
+
+      assert.notEqual(settings.length, 0);
+      for (const setting of settings) {
+        const servers = setting.startsWith('sentinel ') ? sentinels : nodes;
+        for (const server of servers) assert.ok(savedBy(server).split('\n').includes(setting), setting);
+      }
+      for (const sentinel of sentinels) assert.match(savedBy(sentinel), /^sentinel monitor .* 2$/m);
+    });
+  }
+});
+
+it('while all Sentinels are down, a connected app works, and a new one waits for the first to return', async (t) => {
+  const { clientOptions, master, sentinels } = await sentinelsFor(t, { replicas: 0 });
+  const startApp = () => {
+    const helpers = createHelpers(clientOptions);
+    t.after(() => helpers.client.disconnect());
+    return helpers;
+  };
+  const connected = startApp();
+  assert.equal(await connected.incrKey('calls'), 1);
+
+  for (const sentinel of sentinels) sentinel.kill();
+  await Promise.all(sentinels.map(({ exited }) => exited));
+
+  const started = startApp();
+  const waiting = started.incrKey('calls');
+  const [error] = await once(started.client, 'error');
+  assert.equal(error.code, 'ERR_REDIS_SENTINELS_UNREACHABLE');
+  assert.equal(await master.cli('GET', 'calls'), '1');
+  assert.equal(await connected.incrKey('calls'), 2);
+
+  await sentinels.at(-1).restart();
+  assert.equal(await waiting, 3);
+});
 
 describe('a master that crashes', { concurrency: true }, () => {
   /** Makes writes that are in no snapshot, and that both replicas have confirmed. */
@@ -175,16 +239,10 @@ describe('the nodes get a password', { concurrency: true }, () => {
   const password = 'c0ffee$1';
 
   /** Runs the commands of the page. With `last`, they end after this text. */
-  function runSteps({ nodes, sentinels, env }, last) {
-    const portsOf = (servers) => servers.map(({ port }) => port).join(' ');
-    const commands = commandsWith('docs/production.md', 'auth-pass')
-      .replace('10.0.0.11 10.0.0.12 10.0.0.13', '$ports')
-      .replace('redis-cli', nodes[0].binary.replace(/server$/, 'cli'))
-      .replace('-h $host', '-p $host')
-      .replace(/each -p 26379(.*)/, `ports='${portsOf(sentinels)}'; each$1; ports='${portsOf(nodes)}'`);
+  function runSteps(deployment, last) {
+    const commands = commandsWith('docs/production.md', 'auth-pass');
     const script = last ? `${commands.split(last)[0]}${last})` : commands;
-    const variables = { PATH: process.env.PATH, ...env, JAMBONES_REDIS_SENTINEL_PASSWORD: password };
-    return promisify(execFile)('sh', ['-c', script], { env: variables });
+    return runOn(deployment, script, { JAMBONES_REDIS_SENTINEL_PASSWORD: password });
   }
 
   /** @returns {() => Promise<number>} stops the writes, and returns their number; rejects if one has failed */
