@@ -30,13 +30,15 @@ function anchorsOf(file) {
   );
 }
 
-/** @param {string} file @returns {string[]} targets of links and images that stay in this repository */
-function linksOf(file) {
-  const text = withoutCode(fs.readFileSync(file, 'utf8'));
-  return [...text.matchAll(/\]\(([^)\s]+)(?: "[^"]*")?\)/g)]
+/** @param {string} text @returns {string[]} targets of links and images that stay in this repository */
+function linksIn(text) {
+  return [...withoutCode(text).matchAll(/\]\(([^)\s]+)(?: "[^"]*")?\)/g)]
     .map(([, target]) => target)
     .filter((target) => !/^[a-z]+:/.test(target));
 }
+
+/** @param {string} file */
+const linksOf = (file) => linksIn(fs.readFileSync(file, 'utf8'));
 
 /** @param {string} file @param {string} link @returns {string | undefined} what is wrong with it */
 function problem(file, link) {
@@ -59,6 +61,30 @@ describe('links in Markdown files', () => {
       );
     });
   }
+});
+
+describe("the manual's index", () => {
+  const index = fs.readFileSync(path.join(ROOT, 'docs/README.md'), 'utf8');
+  const pagesIn = (text) => linksIn(text).map((link) => path.join('docs', link.split('#')[0]));
+
+  it('lists every page', () => {
+    const listed = new Set(['README.md', 'docs/README.md', ...pagesIn(index)]);
+    const missing = projectFiles(/\.md$/).filter((page) => !listed.has(page));
+    assert.deepEqual(missing, []);
+  });
+
+  it("has no page on a reader's path that links to a single rare case", () => {
+    // Each path has a heading such as "You run jambonz", and all readers begin at the README.
+    const paths = index.split(/^## /m).filter((section) => section.startsWith('You '));
+    assert.notEqual(paths.length, 0);
+
+    const found = ['README.md', ...paths.flatMap(pagesIn)].flatMap((page) =>
+      linksOf(path.join(ROOT, page))
+        .filter((link) => link.includes('rare-cases.md#'))
+        .map((link) => `${page}: ${link}`)
+    );
+    assert.deepEqual(found, []);
+  });
 });
 
 /** The headings that messages and files of released builds link to, by page. Those builds stay in use. */
@@ -102,10 +128,13 @@ const RELEASED_LINKS = {
     'an-outage-of-more-than-60-seconds',
     'how-long-commands-wait',
     'if-the-master-crashes',
-    'keep-the-sbcs-running'
+    'keep-the-sbcs-running',
+    'set-your-own-limit'
   ],
   'docs/rare-cases.md': [
+    'a-client-reads-from-a-replica-that-hangs',
     'the-master-changes-without-sentinels',
+    'the-master-returns-during-an-election',
     'the-name-server-drops-ipv6-queries',
     'the-server-stops-replying'
   ],
