@@ -5,7 +5,7 @@ const { once } = require('node:events');
 const http = require('node:http');
 const { HELPERS } = require('../../../cli/swap/names');
 const { checkTracers } = require('../../../cli/swap/tracers');
-const { textOf } = require('../docs');
+const { textOf } = require('../../support/docs');
 const { createProject, run, write } = require('../project');
 
 /** @typedef {import('../index').Context} Context */
