@@ -77,7 +77,7 @@ const variablesIn = (block) =>
   );
 
 /**
- * @param {string} name of an example that is a server
+ * @param {string} name of an example that keeps running
  * @param {Record<string, string>} env
  */
 async function started(name, env) {
@@ -89,7 +89,7 @@ async function started(name, env) {
   adopt(child);
   const lines = createInterface(child.stdout);
   const [line] = await once(lines, 'line');
-  return { child, lines, url: `http://127.0.0.1:${/\d+$/.exec(line)}` };
+  return { child, firstLine: line, lines, url: `http://127.0.0.1:${/\d+$/.exec(line)}` };
 }
 
 /** @param {string} url @param {string} probe */
@@ -247,7 +247,9 @@ describe('the example', { concurrency: 4 }, () => {
   });
 
   it('metrics-server.js, started without Redis', async () => {
-    const { child, url } = await started('metrics-server.js', { REDIS_URL: 'redis://127.0.0.1:1' });
+    const { child, url } = await started('metrics-server.js', {
+      REDIS_URL: `redis://${HOST}:${await freePort()}`
+    });
     const { status, state } = await probed(url, 'readyz');
     assert.equal(status, 503, state);
     assert.equal((await fetch(`${url}/metrics`)).status, 200);
@@ -261,6 +263,14 @@ describe('the example', { concurrency: 4 }, () => {
     const ended = once(child, 'exit');
     child.kill('SIGTERM');
     assert.deepEqual([await last, await ended], [['closed'], [0, null]]);
+  });
+
+  example('consumer-group.js', async () => {
+    const { child, firstLine } = await started('consumer-group.js', env);
+    const ended = once(child, 'exit');
+    child.kill('SIGTERM');
+    assert.deepEqual([firstLine, await ended], ["[ 'task', 'transcribe' ]", [0, null]]);
+    assert.equal((await redis.cli('XPENDING', 'tasks', 'workers'))[0], 0);
   });
 
   for (const name of SERVERS) {

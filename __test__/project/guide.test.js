@@ -8,9 +8,10 @@ const { execFile } = require('node:child_process');
 const { EventEmitter, once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
-const { describe, it } = require('node:test');
+const { before, describe, it, mock } = require('node:test');
 const { format, promisify } = require('node:util');
 const { Redis } = require('../..');
+const { work } = require('../../examples/consumer-group');
 const { toolScript } = require('../../scripts/common/npm-packages');
 const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
@@ -136,6 +137,37 @@ describe('the example', { concurrency: 4 }, () => {
       const text: string = await redis.raiseTo('peak', 1);`);
   });
 
+  const handler = exampleWith('recordEvent');
+  itRuns('that handles a failed command tells the four outcomes apart', [handler], async (t) => {
+    const { server, redis, loseNextReply } = await standalone(t);
+    const { lines, ended } = start(handler, {}, 'recordEvent');
+    const recordEvent = await ended;
+    const record = (client, key = 'events') => recordEvent(client, key, 'answered');
+    assert.equal(await record(redis), 1);
+
+    await redis.set('text', 'value');
+    await assert.rejects(record(redis, 'text'), { code: 'WRONGTYPE' });
+
+    const { client } = clientFor(t, {
+      host: server.host,
+      port: server.port,
+      waitReplicas: 1,
+      waitTimeout: 20
+    });
+    assert.equal(await record(client), 2);
+    await assert.rejects(client.incr('visits'), { code: 'ERR_REDIS_NOT_REPLICATED', executed: 'yes' });
+
+    loseNextReply();
+    assert.equal(await record(redis), undefined);
+
+    await Promise.all([new Promise((resolve) => client.once('close', resolve)), server.stop()]);
+    assert.equal(await record(client.withOptions({ deadline: 50 })), undefined);
+    assert.deepEqual(lines, [
+      'events: ERR_REDIS_MAYBE_EXECUTED, executed: maybe',
+      'events: ERR_REDIS_DEADLINE, executed: no'
+    ]);
+  });
+
   for (const part of [
     "retry: 'always'",
     'scanBufferStream',
@@ -146,6 +178,7 @@ describe('the example', { concurrency: 4 }, () => {
     'defineCommand',
     'scanStream',
     'xread(',
+    'xreadgroup(',
     'getBuffer'
   ]) {
     const code = exampleWith(part);
@@ -280,11 +313,11 @@ it('the worker outlasts a deadline, and shuts down while Redis is down', async (
   assert.match(lines[1], /^ERR_REDIS_DEADLINE/);
 });
 
-describe('the worker of a consumer group', { concurrency: 2 }, () => {
-  const code = exampleWith('xreadgroup(');
+describe('the worker of examples/consumer-group.js', { concurrency: 2 }, () => {
+  // A worker prints each failure, also when its server stops after the test.
+  before(() => mock.method(console, 'error', () => undefined));
 
-  async function startWorker(t, redis, attempt = () => undefined) {
-    const work = await start(code, { redis }, 'work').ended;
+  function startWorker(t, redis, attempt = () => undefined) {
     const handled = [];
     const controller = new AbortController();
     t.after(() => controller.abort());
@@ -292,11 +325,11 @@ describe('the worker of a consumer group', { concurrency: 2 }, () => {
       attempt(task);
       handled.push(task);
     };
-    work('first', handle, controller.signal);
+    work({ redis, name: 'first', handle }, controller.signal);
     return handled;
   }
 
-  itRuns('handles an entry whose reply was lost', [code], async (t) => {
+  it('handles an entry whose reply was lost', async (t) => {
     const { server, proxy, redis } = await standalone(t);
     let deliveries = 0;
     proxy.rewriteReply = (reply) => {
@@ -305,24 +338,9 @@ describe('the worker of a consumer group', { concurrency: 2 }, () => {
     };
     await server.cli('XADD', 'tasks', '*', 'task', 'transcribe');
 
-    const handled = await startWorker(t, redis);
+    const handled = startWorker(t, redis);
     await pollUntil(async () => handled.length > 0 && (await redis.xpending('tasks', 'workers'))[0] === 0);
     assert.deepEqual([handled, deliveries], [['transcribe'], 2]);
-  });
-
-  const main = exampleWith('AbortController');
-  itRuns('starts, and stops at SIGTERM', [main], async (t) => {
-    const { server, redis } = await standalone(t);
-    const work = await start(code, { redis }, 'work').ended;
-    const signals = new EventEmitter();
-    t.after(() => signals.emit('SIGTERM'));
-
-    const { lines, ended } = start(main, { redis, work, process: signals });
-    await pollUntil(() => lines.length > 0);
-    signals.emit('SIGTERM');
-    await Promise.all([once(redis, 'end'), ended]);
-    assert.deepEqual(lines, promisedBy(main));
-    assert.equal((await server.cli('XPENDING', 'tasks', 'workers'))[0], 0);
   });
 
   const addTasks = (redis, task, length) =>
@@ -335,7 +353,7 @@ describe('the worker of a consumer group', { concurrency: 2 }, () => {
     await addTasks(redis, 'valid', 500);
 
     const failures = [];
-    const handled = await startWorker(t, redis, (task) => {
+    const handled = startWorker(t, redis, (task) => {
       if (task === 'valid' || (task === 'fails once' && failures.includes(task))) return;
       failures.push(task);
       throw new Error(task);
@@ -353,7 +371,7 @@ describe('the worker of a consumer group', { concurrency: 2 }, () => {
     await redis.xreadgroup('GROUP', 'workers', 'first', 'STREAMS', 'tasks', '>');
     await addTasks(redis, 'new', 1);
 
-    const handled = await startWorker(t, redis);
+    const handled = startWorker(t, redis);
     await pollUntil(() => handled.includes('new'));
     assert.equal(handled.indexOf('new'), 35);
   });
@@ -364,7 +382,7 @@ describe('the worker of a consumer group', { concurrency: 2 }, () => {
 
     let recoversAt;
     let failures = 0;
-    const handled = await startWorker(t, redis, () => {
+    const handled = startWorker(t, redis, () => {
       recoversAt ??= Date.now() + 1000;
       if (Date.now() < recoversAt) throw new Error(`failure ${++failures}`);
     });
@@ -377,7 +395,7 @@ describe('the worker of a consumer group', { concurrency: 2 }, () => {
     const { master } = deployment;
     const connect = () => clientFor(t, deployment).client;
     const redis = connect();
-    const handled = await startWorker(t, redis);
+    const handled = startWorker(t, redis);
     await redis.xadd('tasks', '*', 'task', 'before');
     await pollUntil(() => handled.includes('before'));
 
