@@ -62,6 +62,11 @@ const TYPES_OF_IOREDIS = [
 /** Error constructors, event methods, Buffer variants, static aliases and overloads that only add a callback. */
 const OMITTED_MEMBERS =
   /^constructor\((?:message|variable)|^(?:on|once|off)\b|^\w+Buffer|^static readonly|callback: Callback<\w+>\]\)/;
+/**
+ * The page shows the values that these members accept, instead of their declared type, which is an alias of `any`.
+ * @type {Record<string, string>}
+ */
+const SHOWN_SIGNATURES = { 'lua: Unchecked': 'lua: string | Buffer' };
 
 const code = (/** @type {string} */ text) => `\`${text}\``;
 
@@ -98,7 +103,7 @@ function memberList(owner, members) {
   const shown = members.filter(({ signature }) => !OMITTED_MEMBERS.test(signature));
   const named = new Set(shown.map(memberName).filter((name) => onlyNamed?.test(name)));
   const items = overloads(shown.filter((member) => !named.has(memberName(member)))).map((same) => {
-    const [first, ...others] = same.map(({ signature }) => code(signature));
+    const [first, ...others] = same.map(({ signature }) => code(SHOWN_SIGNATURES[signature] ?? signature));
     const signatures = [first + anchorOf(owner, same[0]), ...others].join('<br>');
     const docs = same.map(({ doc }) => doc).filter(Boolean);
     return item(signatures, docs.join(' '));
