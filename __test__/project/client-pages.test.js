@@ -1,18 +1,23 @@
 'use strict';
 
-// Runs the examples of the pages about the client, and checks the advice of docs/production.md.
-// consumers/docs.test.js runs the shell commands of that page.
+// Runs the examples of the pages about the client, and checks the advice of docs/configuration.md and
+// docs/production.md. consumers/docs.test.js runs the shell commands of the latter.
 
 const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
+const fs = require('node:fs');
+const path = require('node:path');
 const { describe, it } = require('node:test');
 const { promisify } = require('node:util');
 const { Redis } = require('../..');
 const { ROOT } = require('../../scripts/common/root');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { findRedis, supportsTls } = require('../../scripts/servers/redis-binary');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { startSentinelDeployment } = require('../../scripts/servers/sentinel-deployment');
+const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { textOf } = require('../support/docs');
-const { proxiesFor, redisFor } = require('../support/fixtures');
+const { proxiesFor, redisFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 const { runList } = require('../support/run-list');
 const { unlessScriptsNeedReplicas } = require('../support/server-version');
@@ -22,13 +27,21 @@ const PAGES = [
   'helpers',
   'reliability',
   'rare-cases',
-  'recipes',
+  'configuration',
   'compatibility',
   'options'
 ].map((name) => `docs/${name}.md`);
-const EXAMPLES = PAGES.flatMap((page) =>
-  Array.from(textOf(page).matchAll(/^```js\n(.+?)^```/gms), ([, code]) => code)
-);
+/** @param {string} page @param {string} language */
+const blocksOf = (page, language) =>
+  Array.from(textOf(page).matchAll(/^```(\w+)\n(.+?)^```/gms))
+    .filter((match) => match[1] === language)
+    .map((match) => match[2]);
+const EXAMPLES = [
+  ...PAGES.flatMap((page) => blocksOf(page, 'js')),
+  ...blocksOf('docs/configuration.md', 'ini'),
+  // metrics/telemetry.test.js and consumers/cases/telemetry.js run the examples of tracing.
+  ...blocksOf('docs/observability.md', 'js').filter((code) => !code.includes('/telemetry'))
+];
 const PRODUCTION = textOf('docs/production.md');
 const AsyncFunction = (async () => undefined).constructor;
 
@@ -73,37 +86,7 @@ async function replicated(t) {
   return { deployment, client: connect(t, { sentinels, name: 'mymaster' }) };
 }
 
-/** Makes the server close the connection while `command` waits for its reply. */
-async function interrupted({ server, client }, command) {
-  await client.ping();
-  await server.cli('CLIENT', 'PAUSE', '60000', 'WRITE');
-  const result = command();
-  while (!/blocked_clients:1/.test(await server.cli('INFO', 'clients')));
-  await server.cli('CLIENT', 'KILL', 'TYPE', 'normal');
-  await server.cli('CLIENT', 'UNPAUSE');
-  return result;
-}
-
 describe('the example', () => {
-  example('that handles errors', 'recordEvent', async (t, run) => {
-    const warnings = [];
-    const recordEvent = await run({ console: { warn: (line) => warnings.push(line) } }, 'recordEvent');
-    const record = (client, key = 'events') => recordEvent(client, key, 'answered');
-    const { server, client } = await standalone(t);
-    assert.equal(await record(client), 1);
-    await client.set('text', 'value');
-    await assert.rejects(record(client, 'text'), { code: 'WRONGTYPE' });
-    const alone = connect(t, { host: server.host, port: server.port, waitReplicas: 1, waitTimeout: 20 });
-    assert.equal(await record(alone), 2);
-    assert.equal(await interrupted({ server, client }, () => record(client)), undefined);
-    await Promise.all([new Promise((resolve) => client.once('close', resolve)), server.stop()]);
-    assert.equal(await record(client.withOptions({ deadline: 50 })), undefined);
-    assert.deepEqual(warnings, [
-      'events: ERR_REDIS_MAYBE_EXECUTED, executed: maybe',
-      'events: ERR_REDIS_DEADLINE, executed: no'
-    ]);
-  });
-
   example('that waits for a replica', 'waitReplicas: 1', async (t, run) => {
     const { deployment, client } = await replicated(t);
     await run({ client });
@@ -115,6 +98,36 @@ describe('the example', () => {
     const lines = [];
     await run({ client, console: { log: (line) => lines.push(line) } });
     assert.deepEqual(lines, [['jobs', 'first']]);
+  });
+
+  example('of WATCH loses no update of concurrent tasks', 'sharedWatch: false', async (t, run) => {
+    const { client } = await standalone(t);
+    const double = await run({ client }, 'double');
+    await client.set('stake', 1);
+    await Promise.all(Array.from({ length: 5 }, () => double('stake')));
+    assert.equal(await client.get('stake'), '32');
+  });
+
+  example('of a token', 'getToken', async (t, run) => {
+    const { host, port } = await redisFor(t, { users: ['user app on >token ~* +@all'] });
+    const client = await run(
+      { Redis: Redis.bind(null, port, host), getToken: async () => 'token' },
+      'client'
+    );
+    t.after(() => client.disconnect());
+    assert.equal(await client.acl('WHOAMI'), 'app');
+    await client.quit();
+  });
+
+  example('of metrics', 'metricsText', async (t, run) => {
+    const { client } = await standalone(t);
+    const printed = [];
+    const text = await run(
+      { client, require, console: { log: (...values) => printed.push(...values) } },
+      'text'
+    );
+    assert.deepEqual(printed, ['ready', 1]);
+    assert.match(text, /^redis_native_command_duration_seconds_count\{.*\} 1$/m);
   });
 
   example('of a deadline', 'commandDeadline: 5000', async (t, run) => {
@@ -169,6 +182,72 @@ it('a worker with blockingTimeout leaves a hung master for the next one at its a
   master.pause();
   proxy.target = successor;
   assert.deepEqual(await popped, ['jobs', 'job']);
+});
+
+describe('docs/configuration.md', () => {
+  const [single, sentinels, tls] = blocksOf('docs/configuration.md', 'ini');
+  const password = 'password-of-the-master';
+
+  /** Returns the variables of these blocks, with the address of `server` instead of those on the page. */
+  function variablesOf(blocks, { host, port }) {
+    blocks.forEach(markAsRun);
+    const local = blocks
+      .join('')
+      .replace(/10\.0\.0\.\d+/g, host)
+      .replace(/\b2?6379\b/g, port);
+    return Object.fromEntries(Array.from(local.matchAll(/^(\w+)=(.*)/gm), (match) => match.slice(1)));
+  }
+
+  /** Runs an app with these variables, and checks that it can write without an error after the promise `first`. */
+  async function writesWith(variables, first = 'client.ping()') {
+    const program = `
+      const { client, addKey } = require('.')({}, { error: console.error });
+      ${first}.then(() => addKey('key', 'value')).then(console.log).finally(() => client.quit());`;
+    const options = { cwd: ROOT, env: { ...process.env, ...variables }, timeout: 60_000 };
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, ['-e', program], options);
+    assert.deepEqual([stdout, stderr], ['OK\n', '']);
+  }
+
+  itRuns('has the variables for one Redis', [single], async (t) => {
+    await writesWith(variablesOf([single], await redisFor(t, { password })));
+  });
+
+  itRuns('has the variables for Sentinels', [sentinels], async (t) => {
+    const deployment = await sentinelsFor(t, { replicas: 0, sentinels: 1, quorum: 1, password });
+    await writesWith(variablesOf([sentinels], deployment.sentinels[0]));
+  });
+
+  itRuns('has the variables for TLS', [tls], async (t) => {
+    markAsRun(tls);
+    if (!(await supportsTls((await findRedis()).server))) return t.skip('this server was built without TLS');
+
+    const { ca, server: files } = await makeCertificates(temporaryFolder('configuration-tls-'));
+    const server = await redisFor(t, { password, tls: { ca, ...files } });
+    await writesWith(variablesOf([single, tls.replace('/etc/jambonz/ca.crt', ca)], server));
+  });
+
+  it('has the steps that change the password of a running app', async (t) => {
+    const [add, remove] = textOf('docs/configuration.md').match(/ACL SETUSER app [^`]+/g);
+    const server = await redisFor(t, { users: ['user app on >old ~* +@all'] });
+    const file = path.join(temporaryFolder('configuration-'), 'password');
+    fs.writeFileSync(file, 'old\n');
+    const variables = {
+      JAMBONES_REDIS_HOST: `${server.host}:${server.port}`,
+      JAMBONES_REDIS_USERNAME: 'app',
+      JAMBONES_REDIS_PASSWORD_FILE: file
+    };
+    const secondConnection = "client.set('started', 1).then(() => events.once(client, 'ready'))";
+    const app = writesWith(variables, secondConnection);
+    await pollUntil(async () => (await server.cli('GET', 'started')) === '1');
+
+    await server.cli(...add.match(/[^ ']+/g));
+    fs.writeFileSync(`${file}.new`, 'new\n');
+    fs.renameSync(`${file}.new`, file);
+    await server.cli(...remove.match(/[^ ']+/g));
+
+    await server.cli('CLIENT', 'KILL', 'USER', 'app');
+    await app;
+  });
 });
 
 describe('docs/production.md', () => {

@@ -2,7 +2,7 @@
 
 // CLIENT TRACKING belongs to one connection, and with REDIRECT also to the connection of a second client, the
 // listener. Tracking is restored when either is replaced, so that a local cache keeps no stale value.
-// The client itself invalidates the keys that were read before that.
+// The client itself invalidates the keys that were read before that, but cannot reach a listener in another thread.
 
 const { setImmediate } = require('../../clock');
 const { BYTES } = require('../../commands/delivery');
