@@ -1,0 +1,159 @@
+// test: download:servers
+'use strict';
+
+// Valkey's coordinated failover ends when the leader's next INFO, which it sends once a second, shows the promotion. The
+// leader then makes the new master rewrite its configuration file and close its clients.
+
+const assert = require('node:assert/strict');
+const { execFileSync } = require('node:child_process');
+const { once } = require('node:events');
+const fs = require('node:fs');
+const { it } = require('node:test');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { condaServer } = require('../../scripts/servers/conda-forge');
+const { toObject } = require('../../scripts/servers/resp-client');
+const { watchSentinels } = require('../../scripts/servers/sentinel-events');
+const { runChild } = require('../support/child');
+const { clientFor, proxiesFor, sentinelsFor } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
+
+/** A client that reaches the new master later than this after the leader's INFO cannot expect the close. */
+const LATEST_SWITCH_MS = 700;
+/** By default, the client holds writes at this time after the leader's INFO. */
+const HOLDING_MS = 950;
+/** The client gets a Sentinel's event within this time after the test. */
+const EVENT_MS = 150;
+const MAX_FAILOVERS = 8;
+/** Hello messages are replicated, so frequent ones would delay the hand-over. */
+const PERIODS = { info: 1000, publish: 60_000 };
+
+/**
+ * Makes the node's next CONFIG REWRITE wait, as for a slow disk, because its file is now a named pipe.
+ * @returns {() => Promise<void>} lets the node continue
+ */
+function stallRewrite({ config }) {
+  fs.rmSync(config);
+  execFileSync('mkfifo', [config]);
+  return () => fs.promises.writeFile(config, '');
+}
+
+/** Starts Valkey with one replica, which closes its clients only when the test calls `close`. */
+async function valkeyFor(t) {
+  const binary = await condaServer('valkey-9.1', () => undefined);
+  const deployment = await sentinelsFor(t, { binary, replicas: 1, periods: PERIODS });
+  const { master, name, nodes, replicas, sentinels } = deployment;
+  const [[leader], [replica]] = [sentinels, replicas];
+  const events = await watchSentinels({ sentinels: [leader] });
+  t.after(() => events.close());
+
+  // Without a delay, the client can reconnect before its main thread has noticed the close.
+  const { natMap, setMode } = await proxiesFor(t, nodes);
+  await setMode('delay', 5);
+
+  const isPromotion = ({ channel }) => channel === '+promoted-slave';
+  const infoAge = async () =>
+    Number(toObject((await leader.cli('SENTINEL', 'REPLICAS', name))[0])['info-refresh']);
+  const promoted = () => events.first(isPromotion);
+
+  /** @returns {Promise<boolean>} whether the client has switched early enough to expect the close */
+  async function failOver(switched) {
+    // The master hands over at once if the replica has acknowledged everything, which it does once a second.
+    await pollUntil(async () => {
+      const [, offset, [[, , acknowledged]]] = await master.cli('ROLE');
+      return Number(acknowledged) === offset && (await infoAge()) < 150;
+    });
+    await leader.cli('SENTINEL', 'FAILOVER', name, 'COORDINATED');
+    await Promise.race([switched, promoted()]);
+    return (await infoAge()) < LATEST_SWITCH_MS && !events.events.some(isPromotion);
+  }
+
+  const options = { ...deployment.clientOptions, natMap };
+  return { close: stallRewrite(replica), failOver, infoAge, options, promoted, replica };
+}
+
+/**
+ * Starts an app, and resolves when a failover has moved it to the new master, well before the close.
+ * @param {(options: object) => Promise<{switched: Promise<unknown>}>} startApp
+ */
+async function afterSwitch(t, startApp) {
+  for (let n = 0; n < MAX_FAILOVERS; n++) {
+    const valkey = await valkeyFor(t);
+    const app = await startApp(valkey.options);
+    if (await valkey.failOver(app.switched)) return { ...valkey, ...app };
+  }
+  assert.fail(`the client has not switched in time in ${MAX_FAILOVERS} failovers`);
+}
+
+const clientAfterSwitch = (t, more) =>
+  afterSwitch(t, async (options) => {
+    const { client } = clientFor(t, options, more);
+    await client.set('calls', 0);
+    return { client, switched: new Promise((resolve) => client.once('node', resolve)) };
+  });
+
+/** @returns {Promise<boolean>} whether a write gets its reply just before the leader sees the promotion */
+async function writesUntilClose(t, options) {
+  const { client, infoAge, promoted } = await clientAfterSwitch(t, options);
+  const end = promoted();
+  for (;;) {
+    const age = await infoAge();
+    if ((await Promise.race([end, client.set('key', age)])) !== 'OK') return false;
+    if (age >= HOLDING_MS) return true;
+  }
+}
+
+for (const [title, options, expected] of [
+  ['writes are held just before the close', {}, false],
+  ['with holdLimit 0, no write is held before the close', { holdLimit: 0 }, true]
+]) {
+  it(title, async (t) => {
+    // A stall of 50 ms can reverse the result of one failover, so the expected result must lead by two.
+    let lead = 0;
+    while (lead < 2 && lead > -3) lead += (await writesUntilClose(t, options)) === expected ? 1 : -1;
+    assert.equal(lead, 2);
+  });
+}
+
+it('held writes wait for a close that a slow disk delays, and run once', async (t) => {
+  const { client, close, promoted } = await clientAfterSwitch(t);
+  await promoted();
+  await sleep(EVENT_MS);
+
+  const counts = Promise.all([client.incr('calls'), client.incr('calls')]);
+  await sleep(100);
+  await close();
+  assert.deepEqual(await counts, [1, 2]);
+});
+
+for (const end of ['process.exit(0)', 'client.disconnect()']) {
+  it(`a held write just before ${end} reaches the new master`, async (t) => {
+    const script = `
+      const client = new Redis(options).on('error', () => {});
+      client.set('calls', 0).then(() => {
+        client.once('node', () => console.log('switched'));
+        console.log('ready');
+      });
+      process.stdin.resume().on('end', () => {
+        client.sadd('stopped', 'address').catch(() => {});
+        console.log('ending');
+        ${end};
+      });`;
+    const { child, close, exited, promoted, replica } = await afterSwitch(t, async (options) => {
+      let exited;
+      const child = await new Promise((resolve) => {
+        exited = runChild(script, options, { onOutput: (_, child) => resolve(child) });
+      });
+      t.after(() => child.kill());
+      return { child, exited, switched: once(child.stdout, 'data') };
+    });
+
+    await promoted();
+    child.stdin.end();
+    await once(child.stdout, 'data');
+    await close();
+
+    const { code, stderr } = await exited;
+    assert.equal(code, 0, stderr);
+    assert.deepEqual(await replica.cli('SMEMBERS', 'stopped'), ['address']);
+  });
+}
