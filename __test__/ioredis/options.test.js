@@ -35,6 +35,31 @@ describe('stringNumbers', () => {
   );
 });
 
+describe('keyPrefix', () => {
+  /** Writes a key in each way that adds the prefix, and returns the names of all keys. */
+  async function keysOf(client, { server }) {
+    client.defineCommand('store', { lua: "return redis.call('set', KEYS[1], 1)", numberOfKeys: 1 });
+    await client.mset('text', 1, 5, 1);
+    await client.pipeline().set('pipeline', 1).exec();
+    await client.multi().set('transaction', 1).exec();
+    await client.store('script');
+    return (await server.cli('KEYS', '*')).sort();
+  }
+  const given = (keyPrefix) => (_, context) => keysOf(context.create({ keyPrefix }), context);
+  const assigned = (keyPrefix) => (_, context) => {
+    const client = context.create({ keyPrefix: 'app:' });
+    client.options.keyPrefix = keyPrefix;
+    return keysOf(client, context);
+  };
+
+  compareAll({
+    'can be a number': given(17),
+    'can be an object with toString()': given({ toString: () => 'tenant:' }),
+    'is removed by an assigned undefined': assigned(undefined),
+    'is removed by an assigned null': assigned(null)
+  });
+});
+
 describe('options', () => {
   compareAll({
     'reconnectOnError: 2 resends the command to its original database': async (c, context) => {

@@ -68,3 +68,20 @@ describe('a subclass', () => {
     );
   });
 });
+
+describe('a service that forwards the methods of each class in the chain, as that of Midway does', () => {
+  compareAll({
+    'has the commands': async (client, context) => {
+      const service = {};
+      for (let Class = context.Redis; Class.prototype; Class = Object.getPrototypeOf(Class))
+        for (const name of Object.getOwnPropertyNames(Class.prototype))
+          service[name] = (...args) => client[name](...args);
+
+      return [
+        await service.set('k', 'v'),
+        await service.getBuffer('k'),
+        await service.multi().get('k').exec()
+      ];
+    }
+  });
+});
