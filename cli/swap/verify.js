@@ -28,7 +28,7 @@ or, for pnpm 10.6 and newer, to pnpm-workspace.yaml:
   overrides: { "${HELPERS}": <the value in "dependencies"> }
 pnpm and yarn always need the override if another package, such as @jambonz/speech-utils, depends on the helpers.
 With npm, then run npm uninstall for each package that has its own copy, and install that package again.
-Until then, npm install can fail with ENOENT.`;
+That can change its version. Until you do it, npm install and npm ci can fail with ENOENT.`;
 
 /**
  * Prints whether every `require` of the helpers in the app resolves to this package.
