@@ -56,7 +56,7 @@ const OWN = {
     range: [0, 60_000],
     variable: 'JAMBONES_REDIS_HOLD_LIMIT',
     description:
-      'While the Sentinels promote a replica, the client holds writes back. This option limits how long it holds them for each step of the promotion. If a step takes longer, the client sends the writes to the old master. The option also limits the wait after [a master has returned during an election](rare-cases.md#the-master-returns-during-an-election), and 0 turns that wait off.'
+      'While the Sentinels promote a replica, the client holds writes back. This option limits how long it holds them for each step of the promotion. If a step takes longer, the client sends the writes to the old master. The option also limits the wait after [a master has returned during an election](rare-cases.md#the-master-returns-during-an-election), and 0 turns that wait off. With 0, the client also holds no write before the new master closes its clients in a coordinated failover of Valkey.'
   },
   heartbeatInterval: {
     implicit: '500 with Sentinels, otherwise none',

@@ -1,6 +1,7 @@
 'use strict';
 
-// As in ioredis, values that are assigned to `client.options` apply to the next connection.
+// Applies some values that are assigned to `client.options`, as ioredis does. docs/options.md lists these options.
+// Others get no accessor, not even for a warning, because `jest.replaceProperty` and `sinon.replace` refuse accessors.
 
 const { readHost, readRange } = require('../../options/values');
 const { NODE, SENTINEL } = require('../../connection/native/login');
