@@ -28,7 +28,7 @@ const namesOf = (channels) => channels.map(({ name }) => name);
 const ignore = () => undefined;
 
 /**
- * Redis 8.8 also rejects subscriptions while its memory is full, but accepts them again later.
+ * Redis 6.2.22, 7.2.14, 7.4.9 and 8.8 also reject subscriptions while their memory is full, but accept them again later.
  * @param {any} error
  * @returns {boolean} whether the server has rejected the command, and would reject a retry too
  */
