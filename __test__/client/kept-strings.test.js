@@ -6,6 +6,7 @@ const { describe, it } = require('node:test');
 const { setFlagsFromString } = require('node:v8');
 const { runInNewContext } = require('node:vm');
 const { withProxy } = require('../support/fixtures');
+const { settledHeap } = require('../support/settled-heap');
 
 // Code that is freed between two readings of the heap would count as well.
 for (const flag of ['--expose-gc', '--no-flush-bytecode']) setFlagsFromString(flag);
@@ -14,25 +15,15 @@ const collectGarbage = runInNewContext('gc');
 const ID = 'i'.repeat(36);
 const KEPT = 400;
 
-/** After a collection, V8 sometimes reports a few hundred kB too many, so the lowest of five readings counts. */
-function heapUsed() {
-  let lowest = Infinity;
-  for (let i = 0; i < 5; i++) {
-    collectGarbage();
-    lowest = Math.min(lowest, process.memoryUsage().heapUsed);
-  }
-  return lowest;
-}
-
 /** Returns the bytes that are freed when the application drops one result of `read`. */
 async function costOfKeeping(read) {
   const kept = [];
   while (kept.length < 3 * KEPT) kept.push(await read());
-  let before = heapUsed();
+  let before = settledHeap(collectGarbage);
   // The median of three differences is used, because V8 may allocate or free memory of its own at any time.
   const costs = [2, 1, 0].map((left) => {
     kept.fill(undefined, left * KEPT);
-    const freed = before - heapUsed();
+    const freed = before - settledHeap(collectGarbage);
     before -= freed;
     return freed / KEPT;
   });

@@ -8,6 +8,7 @@ const { redisFor } = require('../support/fixtures');
 it('a watched transaction that conflicts leaves no memory behind', async (t) => {
   const { host, port } = await redisFor(t);
   const script = `
+    const { settledHeap } = require(${JSON.stringify(require.resolve('../support/settled-heap'))});
     const CONFLICTS = 3000;
     const client = new Redis(options);
     async function heapAfterConflicts() {
@@ -15,8 +16,7 @@ it('a watched transaction that conflicts leaves no memory behind', async (t) => 
         await Promise.all([client.watch('k'), client.incr('k')]);
         require('node:assert').equal(await client.multi().incr('k').exec(), null);
       }
-      gc();
-      return process.memoryUsage().heapUsed;
+      return settledHeap();
     }
     heapAfterConflicts().then(async (before) => {
       console.log(String(((await heapAfterConflicts()) - before) / CONFLICTS));
