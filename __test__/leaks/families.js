@@ -135,4 +135,30 @@ const SLOW_FAMILIES = {
   }
 };
 
-module.exports = { FAMILIES, SLOW_FAMILIES };
+/** @type {Promise<unknown>[]} */
+const planted = [];
+
+/** @param {(client: any, i: number) => Promise<unknown>} call @returns {Family} */
+const inBatches = (call) => ({
+  async run({ client }, n) {
+    for (let left = n; left > 0; left -= 1_000) await all(Math.min(left, 1_000), (i) => call(client, i));
+  }
+});
+
+/** @param {any} client @param {number} i */
+const smallCommand = (client, i) => (i % 2 ? client.incr('i') : client.get('i'));
+
+/**
+ * These are cheap enough for a count at which one small object for each command exceeds the noise.
+ * @type {Record<'small commands' | 'planted leak', Family>}
+ */
+const BULK_FAMILIES = {
+  'small commands': inBatches(smallCommand),
+  'planted leak': inBatches((client, i) => {
+    const reply = smallCommand(client, i);
+    planted.push(reply);
+    return reply;
+  })
+};
+
+module.exports = { BULK_FAMILIES, FAMILIES, SLOW_FAMILIES };

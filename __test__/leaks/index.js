@@ -2,7 +2,7 @@
 
 const { ensureBuilt } = require('../../scripts/build');
 const { readArguments, refuse } = require('../../scripts/common/flags');
-const { findLeaks, findSlowLeak } = require('./run');
+const { findLeaks, findLeakIn } = require('./run');
 const { STREAM_BOUND, streamAll } = require('./streams');
 
 const USAGE = `usage: npm run leaks -- [--count N] [--rounds N]
@@ -61,8 +61,8 @@ async function main() {
   await ensureBuilt();
   if (stream) return streams(Number(stream));
   process.stdout.write(`${'family'.padEnd(28)}   commands        heap    external         RSS\n`);
-  if (reconnects) show(await findSlowLeak('reconnects', { rounds, total: Number(reconnects) }));
-  if (failovers) show(await findSlowLeak('failovers', { rounds, total: Number(failovers) }));
+  if (reconnects) show(await findLeakIn('reconnects', { rounds, total: Number(reconnects) }));
+  if (failovers) show(await findLeakIn('failovers', { rounds, total: Number(failovers) }));
   if (!reconnects && !failovers) await findLeaks({ rounds, count }, show);
 }
 

@@ -5,19 +5,20 @@
 const createHelpers = require('../..');
 const { askOnce, connectResp } = require('../../scripts/servers/resp-client');
 const { serve } = require('../../scripts/workload/client-process');
-const { FAMILIES, SLOW_FAMILIES } = require('./families');
+const { settledHeap } = require('../support/settled-heap');
+const { BULK_FAMILIES, FAMILIES, SLOW_FAMILIES } = require('./families');
 
-const COLLECTIONS = 3;
 const NAME = 'mymaster';
 
-/** After a collection, `heapUsed` is sometimes too high by a page of 256 kB or two, so the lowest reading counts. */
+const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
+
+/** The addon's finalizers run in the turn of the event loop after a collection, and release further objects. */
 async function settle() {
-  let heap = Infinity;
-  for (let i = 0; i < COLLECTIONS; i++) {
-    /** @type {any} */ (globalThis).gc();
-    heap = Math.min(heap, process.memoryUsage().heapUsed);
-    await new Promise((resolve) => setImmediate(resolve));
-  }
+  /** @type {any} */ (globalThis).gc();
+  await nextTurn();
+  const heap = settledHeap();
+  await nextTurn();
+
   const { external, arrayBuffers, rss } = process.memoryUsage();
   return { heap, external: external + arrayBuffers, rss };
 }
@@ -72,7 +73,7 @@ async function createContext({ port, sentinels }) {
 
 /** @param {{port: number, sentinels?: number[], family: string, rounds: number, each: number}} order */
 async function measure({ family, rounds, each, ...place }) {
-  const { run } = { ...FAMILIES, ...SLOW_FAMILIES }[family];
+  const { run } = { ...FAMILIES, ...BULK_FAMILIES, ...SLOW_FAMILIES }[family];
   const context = await createContext(place);
   const samples = [];
   // Caches, queues and compiled code have their final size after the first rounds.

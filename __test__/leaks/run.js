@@ -10,7 +10,7 @@ const { FAMILIES } = require('./families');
 
 /**
  * A process without a leak grows or shrinks by up to this many bytes during a run. A leak grows with the number of
- * commands: a retained promise takes at least 100 bytes.
+ * commands: a retained promise takes about 50 bytes.
  */
 const NOISE = { heap: 400 * 1024, external: 400 * 1024, rss: 8 * 2 ** 20 };
 const PER_COMMAND = { heap: 4, external: 4, rss: 40 };
@@ -61,12 +61,12 @@ async function findLeaks({ rounds, count }, onFinding = () => undefined) {
 }
 
 /**
- * One of the families that take minutes.
- * @param {'reconnects' | 'failovers'} family
+ * Runs one of the families that `findLeaks` leaves out.
+ * @param {'reconnects' | 'failovers' | 'small commands' | 'planted leak'} family
  * @param {{rounds: number, total: number}} size
  * @returns {Promise<Finding>}
  */
-async function findSlowLeak(family, { rounds, total }) {
+async function findLeakIn(family, { rounds, total }) {
   const deployment =
     family === 'failovers' ? await startSentinelDeployment({ failoverTimeout: 3_000 }) : undefined;
   const redis = deployment ? undefined : await startRedis();
@@ -81,4 +81,4 @@ async function findSlowLeak(family, { rounds, total }) {
   }
 }
 
-module.exports = { findLeaks, findSlowLeak };
+module.exports = { findLeaks, findLeakIn };
