@@ -41,7 +41,12 @@ it('when a master with lagging replicas is killed, lost writes are reported and 
 });
 
 it('when the master hangs under open-loop load, each incrKey and decrKey counts once', LONG, async () => {
-  const { counterError, counterLost, outOfOrder } = await chaos('stop');
-  assert.equal(counterError, counterLost);
-  assert.equal(outOfOrder, 0);
+  const { counted, counterError, counterLost, outOfOrder, unreported } = await chaos('stop');
+  // The apps count 300 times a second, and the Sentinels need more than a second to replace the master.
+  assert.ok(counted >= 300, `only ${counted} calls were counted`);
+  assert.ok(counterLost < counted / 10, `${counterLost} counts were lost, although no replica lagged`);
+  assert.deepEqual(
+    { counterError, outOfOrder, unreported },
+    { counterError: counterLost, outOfOrder: 0, unreported: 0 }
+  );
 });

@@ -78,6 +78,7 @@ async function evaluate({ client, workload, list }, { faultAt }, master, over) {
     madeAgain: reported(ledger.events, 'madeAgain'),
     // The apps of a fleet share no keys.
     outOfOrder: 0,
+    counted: 0,
     counterError: 0,
     counterLost: 0,
     stale: 0,

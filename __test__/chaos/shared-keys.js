@@ -63,6 +63,7 @@ function checkSharedKeys(entries, { list, hash, counters }) {
   return {
     outOfOrder: latePushes(writes, list) + staleFields(writes, hash),
     lost: missing.length + counterLost,
+    counted: Object.values(counters).reduce((sum, each) => sum + each, 0),
     counterError,
     counterLost
   };

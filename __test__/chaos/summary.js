@@ -51,6 +51,7 @@ function summarize(outcomes) {
     unreported: sum('unreported'),
     madeAgain: sum('madeAgain'),
     outOfOrder: sum('outOfOrder'),
+    counted: sum('counted'),
     counterError: sum('counterError'),
     counterLost: sum('counterLost'),
     twice: sum('twice'),

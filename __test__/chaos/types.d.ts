@@ -151,6 +151,8 @@ export interface Outcome {
   madeAgain: number;
   /** Acknowledged writes that were executed after a write that began later. */
   outOfOrder: number;
+  /** How many helper calls the final master has counted. */
+  counted: number;
   /** By how much the counters differ from the number of helper calls. */
   counterError: number;
   /** The part of `counterError` that was acknowledged and is missing. It is included in `lost`. */
