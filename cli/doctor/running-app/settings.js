@@ -3,6 +3,7 @@
 // Reconstructs the Redis settings of a running Node.js process.
 
 const path = require('node:path');
+const { printableName } = require('../../../lib/options/environment/read');
 const { setVariables } = require('../../connection/configuration');
 const { parseEnv } = require('../../connection/env-files');
 const { commandLineOf, environmentOf, ifReadable, parentOf, startTimeOf } = require('../../shared/processes');
@@ -36,8 +37,7 @@ function connectionVariables(env) {
   const entries = Object.entries(env).map(([name, value]) => [name, String(value)]);
   const plain = Object.entries(setVariables(Object.fromEntries(entries)));
   const relevant = plain.filter(([name]) => /^(?:ENABLE_)?JAMBONES_REDIS_/.test(name));
-  // Doctor prints these names, and the line `NAME: pass=word` of an env file puts a part of the password into one.
-  return Object.fromEntries(relevant.map(([name, value]) => [name.replace(/\W.*/s, '...'), value]));
+  return Object.fromEntries(relevant.map(([name, value]) => [printableName(name), value]));
 }
 
 /**

@@ -5,6 +5,7 @@ const { parseAddress, parsePort } = require('./address');
 const { readPassword } = require('./password');
 const {
   omitUndefined,
+  printableName,
   readSeconds,
   readStrictFlag,
   quoteMasked,
@@ -150,10 +151,7 @@ function environmentNotes(given = process.env) {
   const env = normalizeNames(given);
   const set = Object.keys(env).filter((name) => name.startsWith('JAMBONES_REDIS_') && env[name]?.trim());
   const standaloneNames = set.filter((name) => STANDALONE_VARIABLE.test(name));
-  // In an env file, the line `NAME: password==` makes the password a part of the name.
-  const sentinelNames = set
-    .filter((name) => SENTINEL_VARIABLE.test(name))
-    .map((name) => name.replace(/\W.*/s, '...'));
+  const sentinelNames = set.filter((name) => SENTINEL_VARIABLE.test(name)).map(printableName);
 
   if (set.includes('JAMBONES_REDIS_SENTINELS'))
     return standaloneNames.length > 0

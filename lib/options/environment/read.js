@@ -174,6 +174,13 @@ function readSeconds(env, variable, fallback) {
 const quoteMasked = (value) => `"${masked(value)}"`;
 
 /**
+ * Shortens the name of a variable for a message. In an env file, the line `NAME: password==` makes the password a part of
+ * the name.
+ * @param {string} name
+ */
+const printableName = (name) => name.replace(/\W.*/s, '...');
+
+/**
  * Removes undefined properties, so that they do not override other options.
  * @template {Record<string, unknown>} T
  * @param {T} options
@@ -188,6 +195,7 @@ module.exports = {
   readFlag,
   omitUndefined,
   optionalName,
+  printableName,
   readSeconds,
   readStrictFlag,
   quoteMasked,
