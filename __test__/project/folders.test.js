@@ -16,6 +16,19 @@ function documentedOrder(top) {
   return Array.from(firstCells.matchAll(new RegExp(`\`${top}/([\\w-]+)/\``, 'g')), ([, folder]) => folder);
 }
 
+/** Returns the relative imports of the files in `top`, with both paths relative to that folder. */
+function importsOf(top) {
+  return fs
+    .readdirSync(path.join(ROOT, top), { recursive: true })
+    .filter((file) => file.endsWith('.js') && !file.includes('node_modules'))
+    .flatMap((file) =>
+      Array.from(read(`${top}/${file}`).matchAll(/require\('(\.[^']*)'\)/g), ([, wanted]) => ({
+        file,
+        imported: path.join(path.dirname(file), wanted)
+      }))
+    );
+}
+
 for (const top of ['cli', 'scripts']) {
   it(`the folders of ${top}/ import only from those that ARCHITECTURE.md lists after them`, () => {
     const order = documentedOrder(top);
@@ -23,16 +36,15 @@ for (const top of ['cli', 'scripts']) {
     const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
     assert.deepEqual([...order].sort(), folders.sort());
 
-    const files = fs.readdirSync(path.join(ROOT, top), { recursive: true });
     const rankOf = (file) => order.indexOf(file.split('/')[0]);
-    const upward = files
-      .filter((file) => file.endsWith('.js') && !file.includes('node_modules'))
-      .flatMap((file) =>
-        Array.from(read(`${top}/${file}`).matchAll(/require\('(\.[^']*)'\)/g))
-          .map(([, wanted]) => path.join(path.dirname(file), wanted))
-          .filter((imported) => !imported.startsWith('..') && rankOf(imported) < rankOf(file))
-          .map((imported) => `${file} imports ${imported}`)
-      );
+    const upward = importsOf(top).filter(
+      ({ file, imported }) => !imported.startsWith('..') && rankOf(imported) < rankOf(file)
+    );
     assert.deepEqual(upward, []);
+  });
+
+  it(`${top}/ imports nothing from the tests`, () => {
+    const fromTests = importsOf(top).filter(({ imported }) => imported.startsWith('../__test__'));
+    assert.deepEqual(fromTests, []);
   });
 }
