@@ -157,3 +157,14 @@ for (const end of ['process.exit(0)', 'client.disconnect()']) {
     assert.deepEqual(await replica.cli('SMEMBERS', 'stopped'), ['address']);
   });
 }
+
+it('after disconnect(), a password function still supplies the login for a held write', async (t) => {
+  const login = { username: 'default', password: async () => 'any' };
+  const { client, close, promoted, replica } = await clientAfterSwitch(t, login);
+  await promoted();
+
+  const added = client.sadd('stopped', 'address');
+  client.disconnect();
+  await Promise.all([added, close()]);
+  assert.deepEqual(await replica.cli('SMEMBERS', 'stopped'), ['address']);
+});

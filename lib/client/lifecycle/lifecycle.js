@@ -230,10 +230,12 @@ class Lifecycle {
       case 'ready':
         return this.#isQuitting && (status === 'connecting' || status === 'reconnecting');
       case 'retry':
+        return this.#isQuitting;
       case 'translate':
       case 'login':
       case 'identity':
-        return this.#isQuitting;
+        // After `disconnect()` in a failover, the held writes need one more connection.
+        return this.#isQuitting || this.#router.main.isFinishing;
       default:
         return false;
     }
