@@ -13,6 +13,8 @@ if [ "$1" = --machine ]; then
   for folder in /usr /dev /proc /etc/alternatives "${@:3}"; do mount --mkdir --rbind "$folder" ".$folder"; done
   # The hosts have no public CA certificates, because each `openssl x509` would spend most of its time reading them.
   [ ! -f /etc/ssl/openssl.cnf ] || cp /etc/ssl/openssl.cnf etc/ssl
+  # Without this file, each program would search dozens of folders for its libraries.
+  [ ! -f /etc/ld.so.cache ] || cp /etc/ld.so.cache etc
   mount --mkdir --bind "$SITE" ".$SITE"
   # Only root may enter the cache's folders, so their subfolders are mounted.
   for part in bin lib; do
@@ -20,8 +22,11 @@ if [ "$1" = --machine ]; then
     mount --mkdir --bind "$NEWER/$part" opt/newer/$part
   done
   ln -s /opt/older run/installed
-  for name in redis-server valkey-server redis-cli redis-check-rdb valkey-cli valkey-check-rdb; do ln -s /run/installed/bin/$name opt/bin; done
-  for name in ssh sudo systemctl journalctl docker apt-get apt-cache dpkg dpkg-query; do ln -s "$(dirname "$0")/stand-in.sh" opt/bin/$name; done
+  ln -s /run/installed/bin/{redis,valkey}-{server,cli,check-rdb} opt/bin
+  # The operator is root, so sudo only has to run its arguments.
+  printf '#!/bin/sh\nexec "$@"\n' >opt/bin/sudo
+  chmod 755 opt/bin/sudo
+  for name in ssh systemctl journalctl docker apt-get apt-cache dpkg dpkg-query; do ln -s "${0%/*}/stand-in.sh" opt/bin/$name; done
   mount -t overlay -o lowerdir=opt/bin:/usr/bin overlay usr/bin
   printf '%s::/:\n' root:x:0:0 redis:x:990:990 valkey:x:991:991 haproxy:x:992:992 >etc/passwd
   printf '%s:\n' root:x:0 redis:x:990 valkey:x:991 haproxy:x:992 >etc/group

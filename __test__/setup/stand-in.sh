@@ -1,5 +1,6 @@
 #!/bin/bash
-# Stands in for ssh, sudo, systemctl, journalctl, docker, apt and dpkg on the hosts of machines.sh, depending on the name it is called by.
+# Stands in for ssh, systemctl, journalctl, docker, apt and dpkg on the hosts of machines.sh, depending on the name it is called by.
+# A test calls it hundreds of times, so the frequent commands avoid starting further programs.
 set -eu
 
 is_running() { [ -f "/run/$1.pid" ] && kill -0 "$(<"/run/$1.pid")" 2>/dev/null; }
@@ -29,8 +30,28 @@ stop() {
 }
 
 unit() { sed -n "s/^$1=//p" "/etc/systemd/system/$name.service"; }
-block() { sed -n "/^x-common:/,/^\$/p; /^  $name:/,/^\$/p" compose.yaml | tr -d "'"; }
-key() { block | sed -n "s/^ *$1: //p" | tail -n 1; }
+
+# Reads the service's part of compose.yaml, after the common part. Sets definition, keys and volumes.
+read_service() {
+  local line is_inside=false
+  declare -gA keys=()
+  definition='' volumes=()
+  while IFS= read -r line; do
+    case $line in
+    x-common:* | "  $name:"*) is_inside=true ;;
+    '') is_inside=false ;;
+    esac
+    $is_inside || continue
+
+    line=${line//\'/}
+    line=${line#"${line%%[! ]*}"}
+    definition+="$line;"
+    case $line in
+    '- '*) volumes+=("${line#- }") ;;
+    [a-z]*': '*) keys[${line%%: *}]=${line#*: } ;;
+    esac
+  done <compose.yaml
+}
 
 start_unit() {
   cd /
@@ -70,9 +91,9 @@ ssh*)
   [ "$1" != -n ] || shift
   [ "$1" != -o ] || shift 2
   umask 022
-  exec nsenter --target "$(cat "$SITE/$1.pid")" --net --mount sh -c "${*:2}"
+  read -r pid <"$SITE/$1.pid"
+  exec nsenter --target "$pid" --net --mount sh -c "${*:2}"
   ;;
-sudo*) exec "$@" ;;
 'apt-get update'* | 'dpkg --configure'* | 'systemctl daemon-reload' | 'systemctl mask'* | 'docker compose pull --quiet') ;;
 apt-get*--only-upgrade*) ln -sfn /opt/newer /run/installed ;;
 apt-get*redis-server | apt-get*redis-server=older*) ln -sfn /opt/older /run/installed ;;
@@ -89,9 +110,10 @@ dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)
 'systemctl reload'*) kill -USR2 "$(cat "/run/$name.pid")" ;;
 'systemctl is-active'*) is_running "$name" ;;
 'docker compose up --detach'*)
+  read_service
   # Compose also recreates a container whose definition has changed.
-  if [ "$4" = --force-recreate ] || ! block | cmp -s - "/run/$name.definition"; then stop "$name"; fi
-  block >"/run/$name.definition"
+  if [ "$4" = --force-recreate ] || ! cmp -s - "/run/$name.definition" <<<"$definition"; then stop "$name"; fi
+  echo "$definition" >"/run/$name.definition"
   # Compose does not notice a container that ends at once.
   (start "$name" unshare --mount docker container "$name") || true
   ;;
@@ -108,22 +130,23 @@ dpkg-query*) printf 'redis-server\t%s\n' "$(basename "$(readlink /run/installed)
 'docker compose down --volumes') rm -r /run/redis-data ;;
 'docker container'*)
   name=$2
+  read_service
   # A new volume has the owner of the image's folder, and the official images have only /data.
-  for volume in $(block | sed -n 's/^ *- //p'); do
+  for volume in "${volumes[@]}"; do
     from=${volume%:*}
-    [ -d "$from" ] || mkdir -p "${from/#//run/}"
     [ -d "$from" ] || from=/run/$from
+    [ -d "$from" ] || mkdir -p "$from"
     [ "${volume#*:}" != /data ] || chown 999 "$from"
     mount --mkdir --bind "$from" "${volume#*:}"
   done
-  mount --mkdir -t tmpfs tmpfs "$(key tmpfs)"
-  user=$(key user) entrypoint=$(key entrypoint)
+  mount --mkdir -t tmpfs tmpfs "${keys[tmpfs]}"
+  user=${keys[user]} entrypoint=${keys[entrypoint]:-} command=${keys[command]}
   as_user="setpriv --reuid ${user%:*} --regid ${user#*:} --clear-groups"
   [ $# = 2 ] || exec $as_user env "${@:3}"
-  [ "$entrypoint" != '[sh, -c]' ] || exec $as_user sh -c "$(key command | sed 's/^\[\(.*\)]$/\1/')"
+  [ "$entrypoint" != '[sh, -c]' ] || exec $as_user sh -c "${command:1:-1}"
   # compose.yaml must set the entrypoint, because the image's script would load modules twice.
-  # shellcheck disable=SC2046 # several arguments
-  exec $as_user "/usr/bin/${entrypoint:?}" $(key command)
+  # shellcheck disable=SC2086 # several arguments
+  exec $as_user "/usr/bin/${entrypoint:?}" $command
   ;;
 *) echo "no stand-in for $0 $*" >&2 && exit 1 ;;
 esac
