@@ -4,6 +4,9 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 
+/** Shorter than a Sentinel's timer of about 100 ms, so that writes arrive during each step of a failover. */
+const WRITE_INTERVAL_MS = 50;
+
 const [library, key] = process.argv.slice(2);
 const failed = [];
 const logger = {
@@ -25,7 +28,7 @@ async function main() {
   const repeat = async (what, command) => {
     while (!process.stdin.readableEnded) {
       if (await command().catch(logger.error)) acknowledged[what]++;
-      await sleep(20);
+      await sleep(WRITE_INTERVAL_MS);
     }
   };
   await client.get(key);

@@ -6,6 +6,9 @@ const { randomUUID } = require('node:crypto');
 const net = require('node:net');
 const { setTimeout: sleep } = require('node:timers/promises');
 
+/** The proxy looks for a new master this often. */
+const WRITE_INTERVAL_MS = 50;
+
 const [host, port] = process.argv.slice(2);
 let socket;
 let onReply;
@@ -43,7 +46,7 @@ async function main() {
     const reply = await send(`RPUSH plain ${value}`);
     if (reply.startsWith(':')) acknowledged.push(value);
     else failed.push(reply);
-    await sleep(20);
+    await sleep(WRITE_INTERVAL_MS);
   } while (!process.stdin.readableEnded);
   process.stdout.write(JSON.stringify({ acknowledged, failed }));
   socket?.destroy();
