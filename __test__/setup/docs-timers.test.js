@@ -37,9 +37,7 @@ it('systemd accepts the units', { skip: noSystemd }, () => {
 });
 
 it('the timers report a lost replica and a failed backup', { skip: noSite || noCurl }, async (t) => {
-  const site = await Site.start(t, 'redis-7.0');
-  await site.sh(blocksOf('operations.md', 'Set it up')[0]);
-  await site.sh(blocksOf('operations.md', 'Log in with')[0]);
+  const site = await Site.installed(t);
   await site.healthy();
   await site.spawn(`node -e '${RECEIVER}'`).ready();
   await site.sh(ALERT.replace(/https:[^']+/, 'http://127.0.0.1:8080'));

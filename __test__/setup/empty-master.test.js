@@ -5,8 +5,8 @@
 // the faults share one, and each is undone before the next.
 
 const assert = require('node:assert/strict');
-const fs = require('node:fs');
 const { it } = require('node:test');
+const { textOf } = require('../support/docs');
 const { SERVERS, SUPERVISORS, Site, blocksOf, noSite } = require('./site');
 
 const [MASTER, SECOND, LAST] = SERVERS;
@@ -139,8 +139,7 @@ it('servers.sh install with systemd', { skip: noSite }, async (t) => {
     for (const host of [MASTER, LAST]) await site.until(`cli -h ${host} role`, /connected/);
     for (const host of SERVERS) await paste(host, step('7.'));
 
-    const page = fs.readFileSync(require.resolve('../../docs/recovery.md'), 'utf8');
-    const [lastStep] = page.split('### 7.')[1].split('\n## ');
+    const [lastStep] = textOf('docs/recovery.md').split('### 7.')[1].split('\n## ');
     for (const command of new Set(lastStep.match(/\.\/servers\.sh install/g))) await site.sh(command);
 
     for (const host of SERVERS) {

@@ -19,6 +19,7 @@ const { condaServer } = require('../../scripts/servers/conda-forge');
 const { commandsUnder } = require('../support/docs');
 const { complaints } = require('../support/examine');
 const { unlessLongRun } = require('../support/long-tests');
+const { restoreFiles, saveInstallation, startServers } = require('./saved-installation');
 
 const OURS = '@jambonz/redis-native';
 const ORIGINAL = require.resolve('@jambonz/realtimedb-helpers');
@@ -66,7 +67,12 @@ const ONE_PER_CORE = Math.max(2, os.availableParallelism());
 const blocksOf = (page, heading) =>
   commandsUnder(`docs/${page}`, heading).map((commands) => commands.trimEnd());
 
+/** @returns {string[]} the lines of a script that change the folder, the PATH or the functions of its shell */
+const shellSettingsIn = (script) => script.match(/^(?:PATH=|cd |\w+\(\) ).*/gm) ?? [];
+
 let tarball;
+/** The promise of a saved installation for each server and option of `setup`. */
+const installations = new Map();
 
 class Site {
   folder = temporaryFolder('site-');
@@ -99,11 +105,26 @@ class Site {
     return site;
   }
 
-  /** Starts a site with a running deployment, and the shell function `cli`. */
-  static async installed(t, setupOption = '') {
-    const site = await Site.start(t, 'redis-7.0');
-    await site.sh(blocksOf('operations.md', 'Set it up')[0].replace('--out', `${setupOption} --out`));
-    await site.sh(blocksOf('operations.md', 'Log in with')[0]);
+  /**
+   * Starts a site with a running deployment, and the shell function `cli`. In each test file, the first call with these
+   * arguments runs the commands of operations.md. Later calls get their own copy of that installation.
+   */
+  static async installed(t, setupOption = '', server = 'redis-7.0') {
+    const site = await Site.start(t, server);
+    const setUp = blocksOf('operations.md', 'Set it up')[0].replace('--out', `${setupOption} --out`);
+    const script = `${setUp}\n${blocksOf('operations.md', 'Log in with')[0]}`;
+    const key = `${server} ${setupOption}`;
+
+    if (installations.has(key)) {
+      const saved = await installations.get(key);
+      await restoreFiles(site, saved);
+      await site.sh(shellSettingsIn(script).join('\n'));
+      await startServers(site, saved);
+    } else {
+      const saving = site.sh(script).then(() => saveInstallation(site, SERVERS));
+      installations.set(key, saving);
+      await saving;
+    }
     return site;
   }
 
@@ -120,7 +141,7 @@ class Site {
     const { code, text } = await this.spawn(script).end();
     if (process.env.DEBUG) process.stderr.write(`${process.uptime().toFixed(0)} s $ ${script}\n${text}\n`);
     assert.equal(code, expected, `${script}\n${text}`);
-    this.prelude = [this.prelude, ...(script.match(/^(?:PATH=|cd |\w+\(\) ).*/gm) ?? [])].join('\n');
+    this.prelude = [this.prelude, ...shellSettingsIn(script)].join('\n');
     return text.replace(/\s+/g, ' ').trim();
   }
 

@@ -5,20 +5,13 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
-const { ONE_PER_CORE, OURS, SERVERS, Site, blocksOf, noSite } = require('./site');
+const { ONE_PER_CORE, OURS, SERVERS, Site, noSite } = require('./site');
 
 const APP = '. ./app.env';
 const [FIRST, SECOND, LAST] = SERVERS;
 /** Each login takes longer than the Sentinels need to promote a replica. */
 const SLOW_SSH = `mkdir ~/slow; printf '#!/bin/sh\\ncase "$*" in *install) sleep 6 ;; esac; exec /usr/bin/ssh "$@"' > ~/slow/ssh
   chmod +x ~/slow/ssh; PATH=~/slow:$PATH`;
-
-async function setUp(t) {
-  const site = await Site.start(t, 'redis-7.0');
-  await site.sh(blocksOf('operations.md', 'Set it up')[0]);
-  await site.sh(blocksOf('operations.md', 'Log in with')[0]);
-  return site;
-}
 
 /** Stops the app, and asserts that the master has its writes. A write whose reply was lost may be there too. */
 async function assertKept(site, app) {
@@ -34,7 +27,7 @@ describe('servers.sh stop, then install', { concurrency: ONE_PER_CORE }, () => {
     ['that is named last', SERVERS.join(' ')]
   ]) {
     it(`leaves the replicas every write of a master ${name}`, { skip: noSite }, async (t) => {
-      const site = await setUp(t);
+      const site = await Site.installed(t);
       await site.until(
         `set -a; ${APP}; . ./operator.env; redis-native failover --yes --to ${LAST}`,
         /10\.0\.0\.13:6379 is (?:already )?the master/
@@ -51,7 +44,7 @@ describe('servers.sh stop, then install', { concurrency: ONE_PER_CORE }, () => {
   }
 
   it('starts the master before replicas that lack writes', { skip: noSite }, async (t) => {
-    const site = await setUp(t);
+    const site = await Site.installed(t);
     const app = await site.app(OURS, APP);
     await site.sh(`for host in ${LAST} ${SECOND} ${FIRST}; do ./servers.sh stop $host; done`);
     await site.sh(`(${SLOW_SSH}; ./servers.sh install ${LAST} ${SECOND} ${FIRST})`);
@@ -59,7 +52,7 @@ describe('servers.sh stop, then install', { concurrency: ONE_PER_CORE }, () => {
   });
 
   it('does not start a master that has lost its disk before its replicas', { skip: noSite }, async (t) => {
-    const site = await setUp(t);
+    const site = await Site.installed(t);
     const app = await site.app(OURS, APP);
     await site.sh(`./servers.sh stop; ssh ${FIRST} rm -r /etc/jambonz-redis /var/lib/redis-node`);
     await site.until('./servers.sh install && echo installed', /installed$/);

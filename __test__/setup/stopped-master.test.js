@@ -6,15 +6,13 @@
 const assert = require('node:assert/strict');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { describe, it } = require('node:test');
-const { ONE_PER_CORE, SERVERS, Site, blocksOf, noSite } = require('./site');
+const { ONE_PER_CORE, SERVERS, Site, noSite } = require('./site');
 
 const [MASTER, SECOND, LAST] = SERVERS;
 const REFUSAL = /was not started, because the last known master 10\.0\.0\.11:6379 is stopped or unreachable/;
 
 it('servers.sh waits for a stopped master, unless it is gone for good', { skip: noSite }, async (t) => {
-  const site = await Site.start(t, 'redis-7.0');
-  await site.sh(blocksOf('operations.md', 'Set it up')[0]);
-  await site.sh(blocksOf('operations.md', 'Log in with')[0]);
+  const site = await Site.installed(t);
   const refuses = async (command) => {
     const output = await site.sh(`./servers.sh ${command}`, 1);
     assert.match(output, REFUSAL);
@@ -41,16 +39,9 @@ it('servers.sh waits for a stopped master, unless it is gone for good', { skip: 
 });
 
 describe('a server is stopped for maintenance, and the master dies', { concurrency: ONE_PER_CORE }, () => {
-  async function install(t, server = 'redis-7.0', option = '') {
-    const site = await Site.start(t, server);
-    await site.sh(blocksOf('operations.md', 'Set it up')[0].replace('--out', `${option} --out`));
-    await site.sh(blocksOf('operations.md', 'Log in with')[0]);
-    return site;
-  }
-
   /** The master and one replica have the key `last`, and the stopped server lacks it. */
   async function setUp(t, server, option) {
-    const site = await install(t, server, option);
+    const site = await Site.installed(t, option, server);
     await site.sh(`./servers.sh stop ${SECOND}; ${WRITE}`);
     return site;
   }
@@ -88,7 +79,7 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
   });
 
   it('also if the crashed master is started together with the others', { skip: noSite }, async (t) => {
-    const site = await install(t);
+    const site = await Site.installed(t);
     await site.sh(
       `cli -h ${MASTER} save; ./servers.sh stop ${SECOND}; ${WRITE}; ${KILL}; ./servers.sh install`
     );
@@ -115,7 +106,7 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
   });
 
   it('also if the stopped server has a higher offset from before a restore', { skip: noSite }, async (t) => {
-    const site = await install(t);
+    const site = await Site.installed(t);
     await site.sh(`./servers.sh backup-data ~/data.rdb
       head -c 1000000 /dev/zero | cli -h ${MASTER} -x set large`);
     await site.until(`cli -h ${SECOND} exists large`, /^1$/);
@@ -125,7 +116,7 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
   });
 
   it('also if the stopped server is a former master with a higher offset', { skip: noSite }, async (t) => {
-    const site = await install(t);
+    const site = await Site.installed(t);
     await site.sh(`for host in ${SECOND} ${LAST}; do ssh $host ip route add blackhole ${MASTER}; done
       head -c 1000000 /dev/zero | cli -h ${MASTER} -x set large`);
     await site.until(`cli -h ${SECOND} role; cli -h ${LAST} role`, /slave 10\.0\.0\.1[23] 6379 connected/);
@@ -178,7 +169,7 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
     ]
   ]) {
     it(`nor a replica that lacks writes of the stopped server${name}`, { skip: noSite }, async (t) => {
-      const site = await install(t, server);
+      const site = await Site.installed(t, '', server);
       await site.sh(`ssh ${LAST} ip route add blackhole ${MASTER}; ssh ${MASTER} ip route add blackhole ${LAST}
         ./servers.sh stop-sentinel ${SECOND}
         ${meanwhile}
