@@ -1,5 +1,6 @@
-//! Supplies the reply to a rejected `AUTH`. Redis 7.2 to 8.8 omit it if their output buffer holds an earlier reply or a
-//! message (redis/redis#15640), and all later replies would go to the wrong requests.
+//! Supplies the reply to a rejected `AUTH`. Redis 7.2 to 8.8 and Valkey before 8.1.3 omit it if their output buffer
+//! holds an earlier reply or a message (redis/redis#15640, valkey-io/valkey#2287), and all later replies would go to the
+//! wrong requests.
 //!
 //! So an unknown subcommand of `CLIENT` follows each `AUTH` on an open connection. The server rejects that before it
 //! looks at permissions or at its own state, and the error quotes it. The error of a `PING` could be mistaken for that
