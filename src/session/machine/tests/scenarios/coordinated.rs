@@ -32,7 +32,17 @@ fn writes_are_held_from_shortly_before_the_leader_sees_the_promotion_until_the_n
 fn writes_resume_if_the_leader_falls_silent_before_it_sees_the_promotion() {
     let (mut harness, _) = Harness::following();
     harness.answer(1, coordinates(800));
+    assert!(harness.holds());
+
     harness.wait(2_000);
+    assert!(!harness.holds());
+}
+
+#[test]
+fn a_hold_limit_of_zero_holds_no_write_before_the_close() {
+    let (mut harness, _) = Harness::following();
+    harness.machine.policy.hold = 0;
+    harness.answer(1, coordinates(800));
     assert!(!harness.holds());
 }
 
