@@ -1,12 +1,16 @@
-//! Support for the seeded tests: a random number generator, and builders for nodes and Sentinel reports.
+//! Support for the seeded tests: a random number generator, a socket pair, and builders for nodes and Sentinel
+//! reports.
 
 use crate::address::Address;
 use crate::client::Input;
+use crate::connection::Stream;
 use crate::error::Error;
 use crate::sentinel::{
     Access, Answer, Listed, PeerReport, SentinelEvent, SentinelId, SentinelUpdate, View,
 };
 use crate::time::Millis;
+use socket2::SockRef;
+use std::os::unix::net::UnixStream;
 use std::sync::Arc;
 
 /// The xorshift64* generator, which gives the same sequence on every platform.
@@ -27,6 +31,20 @@ impl Rng {
     pub fn index(&mut self, sides: usize) -> usize {
         usize::try_from(self.below(sides as u64)).unwrap()
     }
+}
+
+/// Returns the server's end and the client's end of a non-blocking socket. The caller must be in a tokio runtime.
+///
+/// `send_buffer` limits the bytes that the client can write ahead. The kernel rounds it up to a few kilobytes.
+pub fn socket_pair(send_buffer: Option<usize>) -> (UnixStream, Stream) {
+    let (server, client) = UnixStream::pair().unwrap();
+    if let Some(size) = send_buffer {
+        SockRef::from(&client).set_send_buffer_size(size).unwrap();
+    }
+    for end in [&server, &client] {
+        end.set_nonblocking(true).unwrap();
+    }
+    (server, tokio::net::UnixStream::from_std(client).and_then(Stream::unix).unwrap())
 }
 
 pub fn node(index: usize) -> Address {

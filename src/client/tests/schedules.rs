@@ -19,7 +19,7 @@ use crate::client::Input;
 use crate::client::Received;
 use crate::client::{Client, Entry};
 use crate::config::{Config, Endpoint};
-use crate::connection::{Connection, Replication, Stream};
+use crate::connection::{Connection, Replication};
 use crate::dispatcher::{Directive, Flags, Gate};
 use crate::fuzzing::Walk;
 use crate::resp::{Tape, token};
@@ -210,8 +210,7 @@ impl<'a> World<'a> {
         let before = self.current.take();
         self.disconnects += u32::from(before.is_some());
         self.generation += 1;
-        let (server, socket) = Server::new(database);
-        let stream = tokio::net::UnixStream::from_std(socket).and_then(Stream::unix).unwrap();
+        let (server, stream) = Server::new(database);
         let node = Address::new("schedules", 0);
         let connection = Arc::new(Connection::new(self.generation, node, database, stream));
         self.runtime.block_on(connection.stream().writable()).unwrap();

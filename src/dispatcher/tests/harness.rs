@@ -2,12 +2,12 @@
 
 use crate::client::{Client, Received};
 use crate::config::{Config, Endpoint, ReplicaWait};
-use crate::connection::{Connection, Identity, Replication, Stream};
+use crate::connection::{Connection, Identity, Replication};
 use crate::dispatcher::{Dispatcher, Flags, Request, Settings};
 use crate::fuzzing::Walk;
 use crate::outbox::failure;
 use crate::resp::{Reply, Tape, read_reply, token};
-use crate::tests::support::node;
+use crate::tests::support::{node, socket_pair};
 use crate::time::Millis;
 use std::io::{Read, Write};
 use std::net::Shutdown;
@@ -92,11 +92,7 @@ impl Harness {
     /// Replaces the connection with one to this node and server process, whose handshake has returned `info`.
     pub fn connect(&mut self, index: usize, process: &str, info: &str) {
         let _context = self.runtime.enter();
-        let (server, other) = UnixStream::pair().unwrap();
-        for end in [&server, &other] {
-            end.set_nonblocking(true).unwrap();
-        }
-        let stream = tokio::net::UnixStream::from_std(other).and_then(Stream::unix).unwrap();
+        let (server, stream) = socket_pair(None);
         self.generation += 1;
         let connection = Arc::new(Connection::new(self.generation, node(index), 0, stream));
         connection.received_at(self.now);

@@ -231,11 +231,10 @@ impl Driver {
 mod tests {
     use super::*;
     use crate::config::Config;
-    use crate::connection::Stream;
     use crate::dispatcher::{Flags, Request};
     use crate::resp::{Reply, Tape};
     use crate::session::driver::prepare;
-    use crate::tests::support::node;
+    use crate::tests::support::{node, socket_pair};
     use std::io::Read;
     use std::os::unix::net::UnixStream;
     use std::thread;
@@ -243,11 +242,7 @@ mod tests {
 
     /// Gives the driver a connection that is ready to be attached, and returns the server's end.
     async fn dialled(driver: &mut Driver, generation: Generation) -> UnixStream {
-        let (server, other) = UnixStream::pair().unwrap();
-        for end in [&server, &other] {
-            end.set_nonblocking(true).unwrap();
-        }
-        let stream = tokio::net::UnixStream::from_std(other).and_then(Stream::unix).unwrap();
+        let (server, stream) = socket_pair(None);
         let connection = Arc::new(Connection::new(generation, node(0), 0, stream));
         connection.stream().writable().await.unwrap();
         let replication = Replication::parse(&Reply::Text("role:master".into()));

@@ -1,8 +1,9 @@
 //! The server's end of the socket, which executes complete requests in order.
 
 use super::Promise;
+use crate::connection::Stream;
 use crate::dispatcher::Flags;
-use socket2::SockRef;
+use crate::tests::support::socket_pair;
 use std::collections::{HashSet, VecDeque};
 use std::io::{Read, Write};
 use std::os::unix::net::UnixStream;
@@ -31,12 +32,8 @@ pub struct Server {
 
 impl Server {
     /// Also returns the client's end of the socket, which buffers a few kilobytes.
-    pub fn new(database: u32) -> (Self, UnixStream) {
-        let (socket, other) = UnixStream::pair().unwrap();
-        SockRef::from(&other).set_send_buffer_size(1).unwrap();
-        for end in [&socket, &other] {
-            end.set_nonblocking(true).unwrap();
-        }
+    pub fn new(database: u32) -> (Self, Stream) {
+        let (socket, stream) = socket_pair(Some(1));
 
         let unread = Vec::new();
         let owed = VecDeque::new();
@@ -53,7 +50,7 @@ impl Server {
                 owed,
                 gone: false,
             },
-            other,
+            stream,
         )
     }
 

@@ -2,15 +2,14 @@
 
 use super::{Process, ServerSide, World};
 use crate::client::{Generation, Input};
-use crate::connection::{Connection, Replication, Role, Stream};
+use crate::connection::{Connection, Replication, Role};
 use crate::dispatcher::{Directive, Gate, Refusal, Retired};
 use crate::error::Error;
 use crate::resp::Reply;
 use crate::sentinel::PeerReport;
 use crate::session::actions::{Action, Purpose};
-use crate::tests::support::{apply, node, refused, reports, tick};
+use crate::tests::support::{apply, node, refused, reports, socket_pair, tick};
 use crate::time::Millis;
-use std::os::unix::net::UnixStream;
 use std::sync::Arc;
 
 const CONNECT_TIMEOUT_MS: Millis = 10_000;
@@ -140,11 +139,7 @@ impl World<'_> {
             && self.client.connection_to_check().is_some();
         let Some(next) = self.next.take_if(|_| !waits) else { return };
 
-        let (socket, other) = UnixStream::pair().unwrap();
-        for end in [&socket, &other] {
-            end.set_nonblocking(true).unwrap();
-        }
-        let stream = tokio::net::UnixStream::from_std(other).and_then(Stream::unix).unwrap();
+        let (socket, stream) = socket_pair(None);
         let connection = Arc::new(Connection::new(next.generation, node(next.index), 0, stream));
         self.runtime.block_on(connection.stream().writable()).unwrap();
 
