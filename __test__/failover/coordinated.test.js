@@ -67,21 +67,40 @@ async function valkeyFor(t) {
     return (await infoAge()) < LATEST_SWITCH_MS && !events.events.some(isPromotion);
   }
 
+  /** @returns {Promise<boolean>} whether `action` has run while writes were held, and before the promotion was seen */
+  async function runInHold(action) {
+    await sleep(Math.max(0, HOLDING_MS - (await infoAge())));
+    await action();
+    return (await infoAge()) > LATEST_SWITCH_MS && !events.events.some(isPromotion);
+  }
+
+  const announced = () => events.firstSwitchMaster(name).then(() => sleep(EVENT_MS));
   const options = { ...deployment.clientOptions, natMap };
-  return { close: stallRewrite(replica), failOver, infoAge, options, promoted, replica };
+  return {
+    announced,
+    close: stallRewrite(replica),
+    failOver,
+    infoAge,
+    options,
+    promoted,
+    replica,
+    runInHold
+  };
 }
 
 /**
  * Starts an app, and resolves when a failover has moved it to the new master, well before the close.
  * @param {(options: object) => Promise<{switched: Promise<unknown>}>} startApp
+ * @param {(app: object) => unknown} [inHold] is then called while the app holds writes
  */
-async function afterSwitch(t, startApp) {
+async function afterSwitch(t, startApp, inHold) {
   for (let n = 0; n < MAX_FAILOVERS; n++) {
     const valkey = await valkeyFor(t);
     const app = await startApp(valkey.options);
-    if (await valkey.failOver(app.switched)) return { ...valkey, ...app };
+    if (!(await valkey.failOver(app.switched))) continue;
+    if (!inHold || (await valkey.runInHold(() => inHold(app)))) return { ...valkey, ...app };
   }
-  assert.fail(`the client has not switched in time in ${MAX_FAILOVERS} failovers`);
+  assert.fail(`the app was too late in each of ${MAX_FAILOVERS} failovers`);
 }
 
 const clientAfterSwitch = (t, more) =>
@@ -125,31 +144,51 @@ it('held writes wait for a close that a slow disk delays, and run once', async (
   assert.deepEqual(await counts, [1, 2]);
 });
 
-for (const end of ['process.exit(0)', 'client.disconnect()']) {
-  it(`a held write just before ${end} reaches the new master`, async (t) => {
-    const script = `
-      const client = new Redis(options).on('error', () => {});
-      client.set('calls', 0).then(() => {
-        client.once('node', () => console.log('switched'));
-        console.log('ready');
-      });
-      process.stdin.resume().on('end', () => {
-        client.sadd('stopped', 'address').catch(() => {});
-        console.log('ending');
-        ${end};
-      });`;
-    const { child, close, exited, promoted, replica } = await afterSwitch(t, async (options) => {
-      let exited;
-      const child = await new Promise((resolve) => {
-        exited = runChild(script, options, { onOutput: (_, child) => resolve(child) });
-      });
-      t.after(() => child.kill());
-      return { child, exited, switched: once(child.stdout, 'data') };
+/** Starts a process that writes and then runs `end` when its standard input closes. */
+async function startEndingApp(t, options, { end, more = '' }) {
+  const script = `
+    const client = new Redis({ ...options, ${more} }).on('error', () => {});
+    client.set('calls', 0).then(() => {
+      client.once('node', () => console.log('switched'));
+      console.log('ready');
     });
+    process.stdin.resume().on('end', () => {
+      client.sadd('stopped', 'address').catch(() => {});
+      console.log('ending');
+      ${end};
+    });`;
 
-    await promoted();
-    child.stdin.end();
-    await once(child.stdout, 'data');
+  let exited;
+  const child = await new Promise((resolve) => {
+    exited = runChild(script, options, { onOutput: (_, child) => resolve(child) });
+  });
+  t.after(() => child.kill());
+  return { child, exited, switched: once(child.stdout, 'data') };
+}
+
+const [EXIT, DISCONNECT] = ['process.exit(0)', 'client.disconnect()'];
+for (const [situation, app, isCloseLate] of [
+  ['a prompt close', { end: EXIT }, false],
+  ['a prompt close', { end: DISCONNECT }, false],
+  ['a close after the announcement', { end: EXIT }, true],
+  ['a close after the announcement', { end: DISCONNECT }, true],
+  [
+    'a password function',
+    { end: DISCONNECT, more: "username: 'default', password: async () => 'any'" },
+    true
+  ],
+  ['a retryStrategy', { end: DISCONNECT, more: 'retryStrategy: () => 50' }, true]
+]) {
+  it(`with ${situation}, a held write just before ${app.end} reaches the new master`, async (t) => {
+    const { announced, close, exited, promoted, replica } = await afterSwitch(
+      t,
+      (options) => startEndingApp(t, options, app),
+      ({ child }) => {
+        child.stdin.end();
+        return once(child.stdout, 'data');
+      }
+    );
+    await (isCloseLate ? announced() : promoted());
     await close();
 
     const { code, stderr } = await exited;
@@ -157,14 +196,3 @@ for (const end of ['process.exit(0)', 'client.disconnect()']) {
     assert.deepEqual(await replica.cli('SMEMBERS', 'stopped'), ['address']);
   });
 }
-
-it('after disconnect(), a password function still supplies the login for a held write', async (t) => {
-  const login = { username: 'default', password: async () => 'any' };
-  const { client, close, promoted, replica } = await clientAfterSwitch(t, login);
-  await promoted();
-
-  const added = client.sadd('stopped', 'address');
-  client.disconnect();
-  await Promise.all([added, close()]);
-  assert.deepEqual(await replica.cli('SMEMBERS', 'stopped'), ['address']);
-});

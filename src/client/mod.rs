@@ -299,13 +299,15 @@ impl Client {
 
     /// Blocks until all submitted commands have their replies, for a process that is about to exit.
     ///
-    /// Returns false at the timeout, and at once if there is no connection, unless a promoted node is about to give one.
+    /// Returns false at the timeout, and at once if there is no connection, unless the exit has met a failover.
+    /// The new master can close its clients even after the Sentinels have announced it.
     pub fn settle_before_exit(&self, limit: Duration) -> bool {
         let until = Instant::now() + limit;
         let mut conflicts = Tape::default();
         self.dispatcher().drop_undecided(&mut conflicts);
         self.outbox.push(&mut conflicts);
 
+        let mut has_met_failover = false;
         loop {
             // The event loop has ended, so nobody waits for replies.
             self.outbox.discard_if_full();
@@ -313,7 +315,8 @@ impl Client {
 
             {
                 let mut dispatcher = self.dispatcher();
-                if !dispatcher.is_connected() && !dispatcher.is_failing_over() {
+                has_met_failover |= dispatcher.is_failing_over();
+                if !dispatcher.is_connected() && !has_met_failover {
                     return false;
                 }
                 dispatcher.end_hold_for_silence();

@@ -213,8 +213,8 @@ class Lifecycle {
   }
 
   /**
-   * After `disconnect()`, the client reports only its end, and the replays that it has given up. After `quit()`, it may
-   * still have to connect.
+   * After `disconnect()`, the client reports only its end, and the replays that it has given up. After `quit()`, or
+   * in a failover, it may still have to connect.
    * @param {Notice} notice
    */
   #isHandledWhileClosing(notice) {
@@ -230,7 +230,6 @@ class Lifecycle {
       case 'ready':
         return this.#isQuitting && (status === 'connecting' || status === 'reconnecting');
       case 'retry':
-        return this.#isQuitting;
       case 'translate':
       case 'login':
       case 'identity':
