@@ -177,7 +177,11 @@ for (const [situation, app, isCloseLate] of [
     { end: DISCONNECT, more: "username: 'default', password: async () => 'any'" },
     true
   ],
-  ['a retryStrategy', { end: DISCONNECT, more: 'retryStrategy: () => 50' }, true]
+  [
+    'a retryStrategy that would end the app',
+    { end: DISCONNECT, more: 'retryStrategy: () => process.exit(1)' },
+    true
+  ]
 ]) {
   it(`with ${situation}, a held write just before ${app.end} reaches the new master`, async (t) => {
     const { announced, close, exited, promoted, replica } = await afterSwitch(

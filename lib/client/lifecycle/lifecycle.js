@@ -327,6 +327,10 @@ class Lifecycle {
 
   /** @param {import('../../types').NoticeOf<'retry'>} notice */
   #retry({ failures, sentinels = false }) {
+    // A strategy may end the process, which an application does not expect after `disconnect()`.
+    if (this.#isDisconnectCalled)
+      return this.#router.main.native.retryIn(defaultRetryDelay(this.#options, failures));
+
     // The application's strategy may close the client, so the state is read first.
     const shouldEmit = !this.#isClosing;
     const delay = this.#skipRetryDelay ? 0 : this.#nextRetryDelay(failures, sentinels);
