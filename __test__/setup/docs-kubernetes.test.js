@@ -2,6 +2,7 @@
 'use strict';
 
 // What can be checked of docs/kubernetes.md and its files without a cluster and without the charts.
+// docs-kubernetes-recovery.test.js runs the steps for a missing master on real servers.
 
 const assert = require('node:assert/strict');
 const { execFileSync, spawn } = require('node:child_process');
@@ -30,7 +31,7 @@ const APPS = [
   'deploy/sbc-inbound',
   'deploy/sbc-outbound'
 ];
-/** These stand-ins for kubectl and helm refuse unknown commands, and print only the content of a Secret. */
+/** These stand-ins for kubectl and helm refuse unknown commands, and print only a Secret or the check of a snapshot. */
 const TOOLS = `
   refuse() { echo "unknown command: $*" >&2; exit 1; }
   helm() {
@@ -42,8 +43,11 @@ const TOOLS = `
   kubectl() {
     case "$*" in
     'create secret generic '*) cat ;;
+    'exec '*' -- redis-check-rdb '*) echo 'RDB looks OK' ;;
     'get secret redis '*) echo ${btoa(BITNAMI_PASSWORD)} ;;
     'apply --filename '* | 'create configmap '* | 'exec '*' -- '* | 'rollout status '* | 'set env '*) ;;
+    'get nodes' | 'get pods '* | 'wait pod/'* | 'scale statefulset/'* | 'create --filename=-') ;;
+    'delete pod '* | 'delete pods '* | 'delete pvc '*) ;;
     *) refuse kubectl "$@" ;;
     esac
   }`;
@@ -251,8 +255,8 @@ describe('the proxy for Kubernetes', () => {
 describe('the commands for Kubernetes', () => {
   it('run in a shell, and use only known commands of kubectl and helm', () => {
     const cwd = temporaryFolder('page-');
-    for (const block of commandsOf(PAGE))
-      shell(`${TOOLS}\n${block.replace(/^--/, 'helm upgrade --')}`, { cwd });
+    const blocks = commandsOf(PAGE).map((block) => block.replace(/^--/, 'helm upgrade --'));
+    shell([TOOLS, 'sleep() { :; }', 'POD=2 COPY=volume-2.rdb', ...blocks].join('\n'), { cwd });
   });
 
   it('give every app and the proxy the Secret that they create', () => {
@@ -263,10 +267,13 @@ describe('the commands for Kubernetes', () => {
     assert.equal(/secretKeyRef: \{ name: ([\w-]+)/.exec(textOf('docs/kubernetes/proxy.yaml'))[1], secret);
   });
 
-  it('name no workload except the apps and the proxy', () => {
+  it('name no workload except the apps, the proxy and Redis', () => {
     const commands = commandsOf(PAGE).join('');
     const named = commands.match(/(?<=^kubectl .* )[a-z]+\/\S+/gm);
-    assert.deepEqual(new Set(named), new Set([...APPS, 'daemonset/redis-proxy']));
+    assert.deepEqual(
+      new Set(named),
+      new Set([...APPS, 'daemonset/redis-proxy', 'statefulset/redis-ha-server'])
+    );
   });
 
   it('use every file of docs/kubernetes, and only files that the page links', () => {
@@ -338,7 +345,7 @@ describe('the commands for Kubernetes', () => {
 
   it('pass only flags that redis-native has', () => {
     const calls = [...textOf(PAGE).matchAll(/\.bin\/redis-native (\w+) (--\w+)/g)];
-    assert.equal(calls.length, 2);
+    assert.equal(calls.length, 3);
     for (const [, command, flag] of calls) {
       const help = execFileSync(process.execPath, ['cli/redis-native.js', command, '--help'], { cwd: ROOT });
       assert.ok(help.includes(flag), flag);

@@ -1,0 +1,127 @@
+// test: download:kubernetes
+'use strict';
+
+// Runs the commands of "If there is no master" in docs/kubernetes.md on real servers, but without a cluster.
+// What Kubernetes and the chart do in response is not tested here.
+
+const assert = require('node:assert/strict');
+const { spawnSync } = require('node:child_process');
+const fs = require('node:fs');
+const path = require('node:path');
+const { describe, it } = require('node:test');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { commandsWith } = require('../support/docs');
+const { QUICK_SENTINELS, clientFor, redisFor, sentinelsFor } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
+const { checkResource, readYaml } = require('../support/yaml');
+
+const PASSWORD = 'from-the-secret';
+/** This stand-in runs `exec` locally, with a folder as the pod's volume. It only records the other commands. */
+const KUBECTL = `
+  kubectl() {
+    case $1 in
+    exec)
+      [ "$2" != --stdin ] || shift
+      local volume=data-\${2##*-}
+      while [ "$1" != -- ]; do shift; done
+      set -- "\${@//26379/$SENTINEL_PORT}"
+      set -- "\${@//\\/data/$volume}"
+      set -- "\${@//redis-cli/redis-cli -p $NODE_PORT}"
+      env "\${@//redis-/$TOOLS}"
+      ;;
+    create) { cat; echo ---; } >>manifests ;;
+    delete | scale) echo "$*" >>changes ;;
+    wait) ;;
+    *) exit 1 ;;
+    esac
+  }`;
+
+const block = (part) => commandsWith('docs/kubernetes.md', part);
+const snapshotOf = (node) => path.join(node.dir, 'dump.rdb');
+
+/** Returns the operator's shell and folder. The index of each node is the number of its pod. */
+function operatorOf(nodes) {
+  const cwd = temporaryFolder('operator-');
+  for (const [i, node] of nodes.entries()) fs.symlinkSync(node.dir, path.join(cwd, `data-${i}`));
+  // Valkey's programs have its name.
+  const TOOLS = nodes[0]?.binary.replace(/server$/, '');
+
+  return {
+    files: () => fs.readdirSync(cwd),
+    read: (file) => fs.readFileSync(path.join(cwd, file), 'latin1'),
+    run: (commands, variables) =>
+      spawnSync('bash', ['--norc', '-c', `${KUBECTL}\n${commands}`], {
+        cwd,
+        env: { PATH: process.env.PATH, TOOLS, AUTH: PASSWORD, ...variables },
+        encoding: 'utf8'
+      })
+  };
+}
+
+describe('the steps for Kubernetes without a master', () => {
+  it('copy the data of the remaining pod, and promote it without a quorum', async (t) => {
+    const passwords = { password: PASSWORD, sentinelPassword: PASSWORD };
+    const deployment = await sentinelsFor(t, { ...QUICK_SENTINELS, ...passwords, replicas: 2 });
+    const { nodes, sentinels } = deployment;
+    await nodes[0].cli('SET', 'key', 'last-write');
+    await pollUntil(async () => (await nodes[2].cli('GET', 'key')) === 'last-write');
+    for (const server of [sentinels[0], sentinels[1], nodes[0], nodes[1]]) await server.kill();
+    await pollUntil(async () => (await sentinels[2].cli('INFO', 'sentinel')).includes('status=sdown'));
+
+    const { run, read, files } = operatorOf(nodes);
+    const variables = { POD: 2, NODE_PORT: nodes[2].port, SENTINEL_PORT: sentinels[2].port };
+    const { stdout, stderr } = run(block('cli SAVE') + block('SENTINEL FAILOVER'), variables);
+    assert.match(stdout, /^OK\n(NOGOODSLAVE .*\n)*OK\n/, stderr);
+    assert.match(read(files().find((file) => file.startsWith('pod-2-'))), /last-write/);
+
+    const { client } = clientFor(t, deployment);
+    assert.equal(await client.getset('key', 'next-write'), 'last-write');
+  });
+
+  it('show the newest intact snapshot, and start Redis only with an intact one', async (t) => {
+    const { nodes } = await sentinelsFor(t, { replicas: 2, sentinels: 1 });
+    for (const [i, node] of nodes.entries()) {
+      await nodes[0].cli('SET', 'key', `write-${i}`);
+      await pollUntil(async () => (await node.cli('GET', 'key')) === `write-${i}`);
+      await node.cli('SAVE');
+    }
+    for (const node of nodes) await node.kill();
+    fs.truncateSync(snapshotOf(nodes[0]), fs.statSync(snapshotOf(nodes[0])).size - 12);
+
+    const { run, read } = operatorOf(nodes);
+    const { stdout } = run(block('--replicas 0') + block('for n in'));
+    assert.deepEqual(stdout.match(/ERROR|RDB looks OK/g), ['ERROR', 'RDB looks OK', 'RDB looks OK']);
+    const offsets = stdout.match(/(?<=repl-offset = ')\d+/g).map(Number);
+    assert.ok(offsets[2] > offsets[1], stdout);
+
+    run(block('--replicas 3'), { COPY: 'volume-0.rdb' });
+    assert.doesNotMatch(read('changes'), /--replicas 3/);
+
+    run(block('--replicas 3'), { COPY: 'volume-2.rdb' });
+    assert.match(read('changes'), /scale statefulset\/redis-ha-server --replicas 3\n$/);
+    const restarted = await redisFor(t, { args: [`dir ${nodes[0].dir}`] });
+    assert.equal(await restarted.cli('GET', 'key'), 'write-2');
+  });
+
+  it('create a valid claim, and a valid pod for each volume', async () => {
+    const { run, read } = operatorOf([]);
+    run(block('kind: PersistentVolumeClaim') + block('for n in'));
+    const [claim, ...pods] = await Promise.all(read('manifests').split('---\n').slice(0, -1).map(readYaml));
+
+    await checkResource(claim);
+    await checkResource(pods[0]);
+    assert.deepEqual(
+      pods.map(({ spec }) => spec.volumes[0].persistentVolumeClaim.claimName),
+      [claim.metadata.name, 'data-redis-ha-server-1', 'data-redis-ha-server-2']
+    );
+  });
+
+  it('delete only the volume of the chosen pod, and none if no pod is chosen', () => {
+    const { run, read, files } = operatorOf([]);
+    run(block('--wait=false'));
+    assert.deepEqual(files(), []);
+
+    run(block('--wait=false'), { POD: 1 });
+    assert.deepEqual(read('changes').match(/\S*redis\S*/g), ['data-redis-ha-server-1', 'redis-ha-server-1']);
+  });
+});
