@@ -6,7 +6,8 @@
 const http = require('node:http');
 const { Redis } = require('@jambonz/redis-native');
 
-const client = new Redis(process.env.REDIS_URL ?? 'redis://localhost:6379');
+// In an outage, open requests delay the shutdown until their commands reach this deadline.
+const client = new Redis(process.env.REDIS_URL ?? 'redis://localhost:6379', { commandDeadline: 10_000 });
 client.on('error', ({ code, message }) => console.error(code, message));
 client.on('warning', ({ code, message }) => console.warn(code, message));
 
@@ -26,7 +27,7 @@ server.listen(process.env.PORT ?? 3000, () => {
 
 process.once('SIGTERM', () => {
   server.close(async () => {
-    // Waits for all commands. Afterwards the process exits by itself.
+    // While Redis replies, this waits for all commands. Afterwards the process exits by itself.
     await client.quit();
     console.log('closed');
   });
