@@ -28,8 +28,6 @@ function testFilesIn(place) {
 const WORDS = [
   // It runs while no other file does, because it measures time or memory, or uses all processors.
   'alone',
-  // The same, but only with LONG_TESTS.
-  'alone-if-long',
   // It is part of `--only cli`: the command-line tool, the release scripts, packages, pages and third-party programs.
   'cli',
   // It is part of `--only client`, although its folder declares `cli`.
@@ -131,14 +129,11 @@ const dependsOnServer = declares('server');
 const isQuick = declares('quick');
 const isRepeatedOnValkey = (/** @type {string} */ file) => isQuick(file) && !declares('no-server')(file);
 const isSlow = declares('slow');
+const runsAlone = declares('alone');
 const startsEarly = declares('early');
 
 /** @returns {string[]} the files of `npm test -- --quick` */
 const quickFiles = () => testFilesIn('__test__').filter(isQuick);
-
-/** @param {string} file */
-const runsAlone = (file) =>
-  declares('alone')(file) || (Boolean(process.env.LONG_TESTS) && declares('alone-if-long')(file));
 
 /** @param {string} file */
 const isSensitiveToDelays = (file) => declares('sensitive')(file) || runsAlone(file);
