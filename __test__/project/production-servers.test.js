@@ -85,6 +85,26 @@ it('while all Sentinels are down, a connected app works, and a new one waits for
   assert.equal(await waiting, 3);
 });
 
+it('while all Sentinels are down, an app that loses its connection waits for the first to return', async (t) => {
+  const { clientOptions, master, sentinels } = await sentinelsFor(t, { replicas: 0 });
+  const { client, incrKey } = createHelpers(clientOptions);
+  t.after(() => client.disconnect());
+  assert.equal(await incrKey('calls'), 1);
+
+  for (const sentinel of sentinels) sentinel.kill();
+  await Promise.all(sentinels.map(({ exited }) => exited));
+
+  const failed = once(client, 'error');
+  await master.cli('CLIENT', 'KILL', 'TYPE', 'normal');
+  const waiting = incrKey('calls');
+  const [error] = await failed;
+  assert.equal(error.code, 'ERR_REDIS_SENTINELS_UNREACHABLE');
+  assert.equal(await master.cli('GET', 'calls'), '1');
+
+  await sentinels.at(-1).restart();
+  assert.equal(await waiting, 2);
+});
+
 describe('a master that crashes', { concurrency: true }, () => {
   /** Makes writes that are in no snapshot, and that both replicas have confirmed. */
   async function write(t, deployment) {
