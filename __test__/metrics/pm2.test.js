@@ -1,7 +1,7 @@
 // test: download:pm2@6 download:pm2@7 download:statsd@0.9.0
 'use strict';
 
-// Runs the pm2 configuration of docs/monitoring/README.md with several instances of an app.
+// Runs the pm2 configurations of docs/monitoring/README.md, mostly with several instances of an app.
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
@@ -20,6 +20,7 @@ const { pollUntil } = require('../support/poll-until');
 const { startStatsd } = require('../support/statsd-server');
 
 const [, DOCUMENTED] = /^```js\n(.*?)^```$/ms.exec(textOf('docs/monitoring/README.md'));
+const [, FLAG_FOR_NPM] = /put `(.*?)` after `node`/.exec(textOf('docs/monitoring/README.md'));
 const HOST = '127.0.0.1';
 /** These commands do not read the configuration, and reset `instance_var` to its default. */
 const BY_NAME = [
@@ -56,7 +57,7 @@ async function freePortPair() {
 }
 
 for (const version of PM2_VERSIONS)
-  describe(`two instances of an app under ${version}`, () => {
+  describe(`the instances of an app under ${version}`, () => {
     let redis;
     let statsd;
     let program;
@@ -73,7 +74,9 @@ for (const version of PM2_VERSIONS)
     async function startApp(t, port, changes) {
       const home = temporaryFolder('pm2-');
       const app = path.join(home, 'sbc-inbound');
-      write(app, 'package.json', '{ "name": "sbc-inbound" }');
+      const scripts = { start: `node ${FLAG_FOR_NPM} app` };
+      write(app, 'package.json', JSON.stringify({ name: 'sbc-inbound', scripts }));
+      write(app, '.npmrc', 'update-notifier=false');
       write(app, 'app.js', APP);
       write(app, 'app.mjs', "import './app.js';");
       write(app, 'thread.js', 'setInterval(() => {}, 1000);');
@@ -157,6 +160,18 @@ for (const version of PM2_VERSIONS)
           await assertServed(pm2, port);
         }
       });
+
+    it('serve their metrics on the configured port if npm starts them', async (t) => {
+      const port = await freePortPair();
+      await startApp(t, port, {
+        instances: 1,
+        exec_mode: 'fork',
+        script: 'npm',
+        args: 'start',
+        node_args: []
+      });
+      await pollUntil(() => processAt(port), { timeout: 60_000 });
+    });
 
     it('share their ports if pm2 has forgotten which variable numbers them', LONG, async (t) => {
       const port = await freePortPair();
