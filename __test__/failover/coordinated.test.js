@@ -40,7 +40,7 @@ function stallRewrite({ config }) {
 /** Starts Valkey with one replica, which closes its clients only when the test calls `close`. */
 async function valkeyFor(t) {
   const binary = await condaServer('valkey-9.1', () => undefined);
-  const deployment = await sentinelsFor(t, { binary, replicas: 1, periods: PERIODS });
+  const deployment = await sentinelsFor(t, { binary, replicas: 1, periods: PERIODS, password: 'secret' });
   const { master, name, nodes, replicas, sentinels } = deployment;
   const [[leader], [replica]] = [sentinels, replicas];
   const events = await watchSentinels({ sentinels: [leader] });
@@ -144,8 +144,8 @@ it('held writes wait for a close that a slow disk delays, and run once', async (
   assert.deepEqual(await counts, [1, 2]);
 });
 
-/** Starts a process that writes and then runs `end` when its standard input closes. */
-async function startEndingApp(t, options, { end, more = '' }) {
+/** Starts a process that runs `first`, writes, and then runs `end` when its standard input closes. */
+async function startEndingApp(t, options, { end, more = '', first = '' }) {
   const script = `
     const client = new Redis({ ...options, ${more} }).on('error', () => {});
     client.set('calls', 0).then(() => {
@@ -153,6 +153,7 @@ async function startEndingApp(t, options, { end, more = '' }) {
       console.log('ready');
     });
     process.stdin.resume().on('end', () => {
+      ${first};
       client.sadd('stopped', 'address').catch(() => {});
       console.log('ending');
       ${end};
@@ -167,14 +168,22 @@ async function startEndingApp(t, options, { end, more = '' }) {
 }
 
 const [EXIT, DISCONNECT] = ['process.exit(0)', 'client.disconnect()'];
+/** An app can close its store of secrets after `disconnect()`, and exit at any error. */
+const PASSWORD_UNTIL_END = `passwordRefreshInterval: 100,
+  password: async () => (process.stdin.readableEnded ? process.exit(1) : options.password)`;
 for (const [situation, app, isCloseLate] of [
   ['a prompt close', { end: EXIT }, false],
   ['a prompt close', { end: DISCONNECT }, false],
   ['a close after the announcement', { end: EXIT }, true],
   ['a close after the announcement', { end: DISCONNECT }, true],
+  ['a password function that would end the app', { end: DISCONNECT, more: PASSWORD_UNTIL_END }, true],
   [
-    'a password function',
-    { end: DISCONNECT, more: "username: 'default', password: async () => 'any'" },
+    'a new password function',
+    {
+      end: `client.quit(); ${DISCONNECT}`,
+      more: 'password: () => options.password',
+      first: 'client.options.password = () => options.password'
+    },
     true
   ],
   [

@@ -105,12 +105,15 @@ class NativeCallbacks {
 
   /**
    * The password for a new connection. Once the function has hung for half of `connectTimeout`, the last password is
-   * used, so that the attempt can still succeed.
+   * used, so that the attempt can still succeed. It is also used after `disconnect()`, when a failover can need one more
+   * connection, but the application may already have closed what the function reads.
    * @param {Names} names
    * @returns {Promise<string | undefined>}
    */
   #passwordForConnection(names) {
     const state = this.#stateOf(names);
+    if (this.#client.lifecycle.isClosedWithoutQuit) return Promise.resolve(state.last);
+
     const current = this.#currentPassword(names);
     if (state.last === undefined) return current;
 

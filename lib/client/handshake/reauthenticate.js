@@ -13,7 +13,7 @@ const { readsFile } = require('../../options/environment/password');
  * @typedef {object} ClientParts
  * @property {import('../../types').Options} options
  * @property {import('../events').ClientEvents} events
- * @property {Pick<import('../lifecycle/lifecycle').Lifecycle, 'status' | 'isClosing'>} lifecycle
+ * @property {Pick<import('../lifecycle/lifecycle').Lifecycle, 'status' | 'isClosing' | 'isClosedWithoutQuit'>} lifecycle
  * @property {Pick<import('../routing/router').Router, 'main' | 'all' | 'usesResp2'>} router
  * @property {Pick<import('../subscriptions/subscriber').Subscriber, 'isEmpty' | 'suspendFor'>} subscriber
  */
@@ -101,7 +101,8 @@ class Reauthentication {
   #intervalOf(names) {
     const { lifecycle, options } = this.#client;
     const password = options[names.password];
-    if (typeof password !== 'function' || lifecycle.status === 'end') return 0;
+    if (typeof password !== 'function' || lifecycle.status === 'end' || lifecycle.isClosedWithoutQuit)
+      return 0;
     const isFile = readsFile(password);
     return options.passwordRefreshInterval ?? (isFile ? FILE_POLL_INTERVAL_MS : FUNCTION_POLL_INTERVAL_MS);
   }

@@ -96,6 +96,11 @@ class Lifecycle {
     return this.#isClosing;
   }
 
+  /** The application has called only `disconnect()`, so it expects no further call of its password functions. */
+  get isClosedWithoutQuit() {
+    return this.#isDisconnectCalled && !this.#isQuitting;
+  }
+
   /** The client has ended, although the application has not closed it. */
   get hasGivenUp() {
     return this.status === 'end' && !this.#isDisconnectCalled && !this.#isQuitting;
