@@ -116,6 +116,12 @@ describe('the steps for Kubernetes without a master', () => {
     );
   });
 
+  it('force only the deletion of pod 0, so that the other pods can save their data', () => {
+    const { run, read } = operatorOf([]);
+    run(block('--replicas 0') + block('server-0 --force'));
+    assert.deepEqual(read('changes').match(/.*--force.*/g), ['delete pod redis-ha-server-0 --force']);
+  });
+
   it('delete only the volume of the chosen pod, and none if no pod is chosen', () => {
     const { run, read, files } = operatorOf([]);
     run(block('--wait=false'));
