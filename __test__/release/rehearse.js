@@ -20,6 +20,7 @@ const { ROOT } = require('../../scripts/common/root');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { commandsWith } = require('../support/docs');
+const { readersShell } = require('../support/readers-shell');
 const { createProject, run, write } = require('../consumers/project');
 const { copyCheckout } = require('../consumers/repository');
 const { packageManager } = require('../consumers/tools');
@@ -58,7 +59,7 @@ async function maintainer(env) {
   fs.rmSync(path.join(checkout, '.npmrc'), { force: true });
   /** @param {string} commands @param {NodeJS.ProcessEnv} more */
   const shell = (commands, more) =>
-    run(checkout, ['sh', '-ec', commands], { ...env, GIT_CONFIG_GLOBAL: '/dev/null', ...more });
+    run(checkout, readersShell(commands), { ...env, GIT_CONFIG_GLOBAL: '/dev/null', ...more });
   const begin = `git init --bare "$repository"; git init --initial-branch main; git remote add origin "$repository"
     git config user.name Rehearsal; git config user.email rehearsal@localhost; git add --all`;
   await shell(begin, { repository });
@@ -78,7 +79,7 @@ async function rehearse(binaries, redis) {
   /** @param {string} how @param {string} name that the app requires @param {string} install */
   async function app(how, name, install) {
     const folder = createProject(undefined, { dependencies: name === HELPERS ? { [name]: '^0.8.21' } : {} });
-    await run(folder, ['sh', '-ec', `${install}; npm install; npm ci`], guest);
+    await run(folder, readersShell(`${install}; npm install; npm ci`), guest);
     await use(folder, { servers: { plain: redis }, version: SECOND }, { name, runner: [command[0]] });
     say(`  an app runs with ${SECOND}, installed ${how}`);
   }

@@ -2,7 +2,7 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { exec } = require('node:child_process');
+const { execFile } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
@@ -11,6 +11,7 @@ const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { npmTool } = require('../../scripts/downloads/npm-tool');
 const { PM2_VERSIONS } = require('../support/pm2-versions');
 const { pollUntil } = require('../support/poll-until');
+const { readersShell } = require('../support/readers-shell');
 const { blocksOf } = require('./site');
 
 const PAGE = path.join(__dirname, '../../docs/high-availability.md');
@@ -23,7 +24,10 @@ for (const version of PM2_VERSIONS)
       HOME: home,
       PATH: `${tools}:${path.dirname(process.execPath)}:${process.env.PATH}`
     };
-    const sh = (script) => promisify(exec)(`set -e\n${script}`, { cwd: home, env });
+    function sh(script) {
+      const [shell, ...args] = readersShell(script);
+      return promisify(execFile)(shell, args, { cwd: home, env });
+    }
     const report = path.join(home, 'variables');
     const write = (name, text) => fs.writeFileSync(path.join(home, 'apps', name), text);
     async function variablesAfter(script) {

@@ -9,6 +9,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { it } = require('node:test');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { readersShell } = require('../support/readers-shell');
 const { Site, blocksOf, noSite } = require('./site');
 
 const [ALERT, DOCTOR, BACKUP] = ['Timers', 'Notice a lost replica', 'Back up the data'].map(
@@ -27,7 +28,8 @@ it('systemd accepts the units', { skip: noSystemd }, () => {
     .join('\n')
     .replace(/^(?:sudo systemctl|mkdir) .*/gm, '')
     .replaceAll('sudo tee /etc/systemd/system/', 'tee ');
-  assert.equal(spawnSync('sh', ['-ec', script], { cwd }).status, 0);
+  const [shell, ...args] = readersShell(script);
+  assert.equal(spawnSync(shell, args, { cwd }).status, 0);
 
   const units = fs.readdirSync(cwd).map((name) => path.join(cwd, name));
   const { status, stderr } = spawnSync('systemd-analyze', ['verify', ...units], { encoding: 'utf8' });

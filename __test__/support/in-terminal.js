@@ -4,6 +4,7 @@ const { spawn } = require('node:child_process');
 const { once } = require('node:events');
 const path = require('node:path');
 const { adopt } = require('../../scripts/servers/child-registry');
+const { readersShell } = require('./readers-shell');
 
 const BIN = path.join(__dirname, '..', '..', 'cli', 'redis-native.js');
 const CTRL_C = '\u0003';
@@ -39,6 +40,14 @@ async function shellInTerminal(command, { cwd, env, type, after, meanwhile }) {
 }
 
 /**
+ * Runs a page's commands in a terminal.
+ * @param {string} commands
+ * @param {Parameters<typeof shellInTerminal>[1]} dialogue
+ */
+const pasteInTerminal = (commands, dialogue) =>
+  shellInTerminal(readersShell(commands).map(quoted).join(' '), dialogue);
+
+/**
  * Runs `redis-native` in a terminal.
  * @param {string[]} args
  * @param {Parameters<typeof shellInTerminal>[1]} dialogue
@@ -49,4 +58,4 @@ const runInTerminal = (args, dialogue) =>
 /** The reason to skip terminal tests on this platform, or false. */
 const noTerminal = process.platform !== 'linux' && 'script(1) has different options outside Linux';
 
-module.exports = { CTRL_C, CTRL_D, noTerminal, runInTerminal, shellInTerminal };
+module.exports = { CTRL_C, CTRL_D, noTerminal, pasteInTerminal, runInTerminal, shellInTerminal };

@@ -13,6 +13,7 @@ const { commandsWith } = require('../support/docs');
 const { createProject, onlyRegistry, run, write } = require('../consumers/project');
 const { startRegistry } = require('../consumers/registry');
 const { COMMITS, unlessInHistory, unpackCommit } = require('../setup/earlier-builds');
+const { readersShell } = require('../support/readers-shell');
 const { BIN } = require('../support/run-command');
 const { version } = require('../../package.json');
 
@@ -40,7 +41,7 @@ async function prepare(t) {
   t.after(registry.stop);
 
   const env = { ...onlyRegistry(`${registry.url}/`), ...GIT, TMPDIR: home, npm_config_audit: 'false' };
-  const sh = (folder, commands, more) => run(folder, ['sh', '-ec', commands], { ...env, ...more });
+  const sh = (folder, commands, more) => run(folder, readersShell(commands), { ...env, ...more });
   return { home, sh, tarball };
 }
 

@@ -10,6 +10,7 @@ const { host } = require('../../../lib/connection/native/host');
 const { packVendor } = require('../../../scripts/cross/pack-vendor');
 const { temporaryFolder } = require('../../../scripts/servers/child-registry');
 const { commandsWith } = require('../../support/docs');
+const { readersShell } = require('../../support/readers-shell');
 const { createProject, run, write } = require('../project');
 const { gitUrl } = require('../repository');
 const { packageManager } = require('../tools');
@@ -27,7 +28,7 @@ const REPOSITORY = 'https://github.com/jambonz/redis-native.git';
  * @param {NodeJS.ProcessEnv} [env]
  */
 const follow = (folder, commands, env) =>
-  run(folder, ['sh', '-ec', commands], { npm_config_yes: 'true', ...env });
+  run(folder, readersShell(commands), { npm_config_yes: 'true', ...env });
 
 /** @param {Context} context @param {string} block @param {string} manager */
 async function fromGit(context, block, manager) {
