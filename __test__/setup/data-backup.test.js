@@ -94,7 +94,9 @@ for (const { name, option, data } of SUPERVISORS) {
 
       // Such a node saves no snapshot when it stops.
       await site.sh(`cli -h ${FIRST} config set save ''; cli -h ${FIRST} config rewrite`);
-      await restoreOver('third');
+      // A replica's synchronization could make the script's BGSAVE fail, and the script would then only warn.
+      await site.until(`cli -h ${FIRST} role`, /^master \d+(?: \S+ 6379 \d+){2}$/);
+      assert.match(await restoreOver('third'), /^OK (?!.*WARNING)/);
       assert.equal(await site.sh(`cli -h ${FIRST} config get save`), 'save');
 
       for (const [value, file] of Object.entries(copies))
