@@ -5,7 +5,7 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
-const { ONE_PER_CORE, SERVERS, Site, blocksOf, noSite } = require('./site');
+const { ONE_PER_CORE, SERVERS, SET_UP, Site, blocksOf, noSite } = require('./site');
 
 const [MASTER, REPLICA, OTHER_REPLICA] = SERVERS;
 const APP = '. ~/app.env';
@@ -33,10 +33,9 @@ async function assertAppStarts(site) {
 describe('after a failed command', { concurrency: ONE_PER_CORE, skip: noSite }, () => {
   it("a second setup for the same servers leaves the apps' CA", async (t) => {
     const site = await siteWithData(t);
-    const [setUp] = blocksOf('operations.md', 'Set it up');
     await site.sh('mv ~/redis-deployment ~/lost; mkdir ~/redis-deployment');
 
-    await pasteAndFail(site, `cd $SITE\n${setUp}`, /install failed on/);
+    await pasteAndFail(site, `cd $SITE\n${SET_UP}`, /install failed on/);
     await assertAppStarts(site);
   });
 
