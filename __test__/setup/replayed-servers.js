@@ -26,13 +26,14 @@ eval "set -- \${command##*server.sh }"
  * @typedef {object} Server
  * @property {string[]} [facts] the output of `status`. Without them, that action fails
  * @property {number} [offset] of its running node, which replicates from the master. Without it, `is-ahead` fails
+ * @property {boolean} [isMaster] whether `is-master` succeeds
  * @property {boolean} [reachesMaster] whether `master-replies` succeeds
  * @property {Record<string, number>} [exitCodes] by action
  * @property {{after: string, state: Server}} [next] what it replies once the list of calls has a line with that beginning
  */
 
 /** @param {Server} server @returns {string} a script that replies to the action in its arguments */
-function repliesOf({ facts, offset, reachesMaster = false, exitCodes = {}, next }) {
+function repliesOf({ facts, offset, isMaster = false, reachesMaster = false, exitCodes = {}, next }) {
   const replies = `case $1 in
     ${Object.entries(exitCodes)
       .map(([action, code]) => `${action}) exit ${code} ;;`)
@@ -40,6 +41,7 @@ function repliesOf({ facts, offset, reachesMaster = false, exitCodes = {}, next 
     status) ${facts ? `echo '${facts.join('\n')}'` : 'exit 255'} ;;
     is-ahead) ${offset === undefined ? 'exit 1;' : ''}
       [ "$2 $3" = '${MASTER_ADDRESS}' ] && [ ${offset} -gt "$4" ] || exit ${NOT_AHEAD} ;;
+    is-master) ${isMaster} ;;
     master-replies) [ "$2 $3" = '${MASTER_ADDRESS}' ] && ${reachesMaster} ;;
   esac`;
   return next

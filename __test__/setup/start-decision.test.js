@@ -26,7 +26,7 @@ const saved = (offset, ...facts) => stopped(`${offset} id 50`, ...facts);
 const empty = (...facts) => stopped('', 'no-snapshot', ...facts);
 const running = (offset, ...facts) => ({ ...installed('node replica:7000', ...facts), offset });
 const HUNG = running(undefined);
-const RUNNING_MASTER = installed('node master:7000', SENTINEL);
+const RUNNING_MASTER = { ...installed('node master:7000', SENTINEL), isMaster: true };
 const NOT_INSTALLED = { facts: ['not-installed'] };
 const NO_STATUS = {};
 
@@ -341,6 +341,7 @@ describe('servers.sh, on several servers,', LINUX, () => {
   const unconfirmed = (host, server) => changing(failing(server, UNCONFIRMED), `${host} install`, server);
   const breaking = (server, state) => changing(failing(server), 'a install', state);
   const beforeMaster = (a) => ({ a, master: RUNNING_MASTER });
+  const masterFirst = { master: RUNNING_MASTER, a: REPLICA, b: REPLICA };
 
   for (const [name, command, servers, changes, failure] of [
     [
@@ -450,7 +451,36 @@ describe('servers.sh, on several servers,', LINUX, () => {
       'a install',
       ENDED
     ],
-    ['ends at a failed restart', 'restart', beforeMaster(failing(REPLICA)), 'a restart', ENDED],
+    ['restarts the master last', 'restart', masterFirst, 'a restart, b restart, master restart'],
+    [
+      'restarts the master last, and the others in the given order',
+      'restart master b a',
+      masterFirst,
+      'b restart, a restart, master restart'
+    ],
+    [
+      'restarts the master last if the servers refuse the folder',
+      'restart',
+      { master: exiting(RUNNING_MASTER, { status: OUTDATED }), a: exiting(REPLICA, { status: OUTDATED }) },
+      'a restart, master restart'
+    ],
+    [
+      'restarts a server last that has become the master meanwhile',
+      'restart a b master',
+      {
+        master: changing(RUNNING_MASTER, 'a restart', REPLICA),
+        a: REPLICA,
+        b: changing(REPLICA, 'a restart', RUNNING_MASTER)
+      },
+      'a restart, master restart, b restart'
+    ],
+    [
+      'restarts a stopped master in its turn',
+      'restart',
+      { master: changing(STOPPED, 'master restart', RUNNING_MASTER), a: reachingMaster(STOPPED) },
+      'master restart, a restart'
+    ],
+    ['ends at a failed restart', 'restart', { ...masterFirst, a: failing(REPLICA) }, 'a restart', ENDED],
     ['ends at a failed restore', 'restore', beforeMaster(failing(REPLICA)), 'a restore', ENDED],
     [
       'starts none with an outdated folder',

@@ -21,7 +21,7 @@ USAGE='usage: servers.sh ACTION [SERVER...]    on all servers, or on those named
        servers.sh stop-proxy [HOST...]
        servers.sh backup-data FILE      saves a snapshot of all data
        servers.sh restore-data FILE     replaces all data with a snapshot
-Without a SERVER, install also updates the proxies.'
+Without a SERVER, install also updates the proxies. restart takes the master last.'
 # Exit codes of server.sh. proxy.sh uses NOT_JOINED too.
 OUTDATED=3
 OTHER_DEPLOYMENT=4
@@ -390,7 +390,7 @@ install_servers() { # SERVERS
   [ -z "$installed" ] || check_replies
 }
 
-# --- stop, backup-data and restore-data --------------------------------------------------------------------
+# --- stop, restart, backup-data and restore-data -----------------------------------------------------------
 
 # Sets master. A master that was replaced may not know it, so the Sentinels' files decide. The installed scripts of
 # earlier builds report only the role.
@@ -418,6 +418,22 @@ stop_servers() { # SERVERS
     if has_master; then set -- "$master $(without "$1" "$master")"; fi
   fi
   on_each stop $1
+}
+
+# The master comes last, because a Sentinel can undo a second hand-over within seconds, which loses writes. A restart of
+# all servers is safe just after a failover too, because a Sentinel that has restarted knows the current roles.
+# Each node is asked at its turn, because the master may change meanwhile, and a server may have no status.
+# shellcheck disable=SC2086 # a list of names
+restart_servers() { # SERVERS
+  masters=
+  for server in $1; do
+    if run "$server" is-master </dev/null >/dev/null 2>&1; then
+      masters="$masters $server"
+    else
+      on_each restart "$server"
+    fi
+  done
+  on_each restart $masters
 }
 
 backup_data() { # FILE
@@ -478,7 +494,8 @@ install)
   fi
   ;;
 stop) stop_servers "${*:-$SERVERS}" ;;
-check | restart | backup | restore | stop-sentinel | start-sentinel) on_each "$action" ${*:-$SERVERS} ;;
+restart) restart_servers "${*:-$SERVERS}" ;;
+check | backup | restore | stop-sentinel | start-sentinel) on_each "$action" ${*:-$SERVERS} ;;
 proxy)
   [ $# -gt 0 ] || fail "Name the hosts that have clients without Sentinel support."
   on_each proxy "$@"
