@@ -530,10 +530,32 @@ update_certificates() {
   done
 }
 
+# A password may contain spaces and quotes, so a command cannot be sent as a line of text.
+encode() { # WORD...
+  printf '*%s\r\n' $#
+  for word; do printf '$%s\r\n%s\r\n' "$(printf %s "$word" | wc -c)" "$word"; done
+}
+
+# Like query_node, but ignores the certificate's dates. With --insecure, any process on the port would get the password.
+# OpenSSL 1.1.1a accepts every certificate without -verify.
+query_expired_node() { # COMMAND...
+  { encode AUTH operator "$REDISCLI_AUTH" && encode "$@" && encode QUIT; } |
+    timeout 3 openssl s_client -quiet -verify 9 -verify_return_error -no_check_time -CAfile redis/tls/ca.crt \
+      -connect "127.0.0.1:$TLS_PORT" 2>/dev/null | tr -d '\r' | sed -n '2s/^[+-]//p'
+}
+
 reload_certificates() {
-  # Setting the same path again makes the node read its files. If its certificate has expired, only a restart works.
-  case $(query_node CONFIG SET tls-cert-file "$(setting redis/redis.conf tls-cert-file)") in
-  OK) ;;
+  # Setting the same path again makes the node read its files.
+  set -- CONFIG SET tls-cert-file "$(setting redis/redis.conf tls-cert-file)"
+  reply=$(query_node "$@") had_expired=false
+  [ -n "$reply" ] || reply=$(query_expired_node "$@") had_expired=true
+  case $reply in
+  OK)
+    # A restarted Sentinel could not connect to a master whose certificate has expired too, and would vote to replace it.
+    # shellcheck disable=SC2046 # two words
+    ! $had_expired || master_replies $(known_master) ||
+      fail "The data node has reloaded its certificate. The Sentinel needs a second install, after that of the master." $UNCONFIRMED
+    ;;
   *'Unable to update TLS'*)
     fail "The data node rejects the new key or certificates, and could not start with them. Run redis-native setup --renew." $NOT_JOINED
     ;;
