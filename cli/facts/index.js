@@ -12,7 +12,7 @@ const { collectGroup } = require('./sentinel-group');
 const { addressesOf, nodesInUse } = require('../connection/local-sockets');
 const { areAllUnreachable, isSameProcess } = require('./server-state');
 const { completeLastSeen } = require('./last-seen');
-const { collectNode } = require('./node');
+const { collectNode, completeConfig } = require('./node');
 const { collectPromotion } = require('./promotion');
 const { collectReplicaLag } = require('./replica-lag');
 const { collectTls } = require('./tls');
@@ -181,6 +181,9 @@ async function collect(env, onProgress = () => {}, pid = undefined, operator = u
   refreshLinkStatus(facts);
   facts.unannounced = await collectUnannounced(facts, options);
   await collectReplicaLag(facts, options);
+  // During a migration, the remedy for the settings of the old Redis is the next step.
+  if (operator && !facts.nodes.some(({ move }) => move?.from))
+    await completeConfig([...facts.nodes, ...(facts.unannounced ?? [])], operator);
   facts.upstream = await collectUpstream(facts, options);
   if (facts.sentinels.some(({ names }) => names)) facts.hosts = await resolveHosts(facts);
   await collectPromotion(facts, operator ?? options);

@@ -107,22 +107,18 @@ function factsOfInfo(info) {
 }
 
 /**
- * Returns the limit that is in effect: `min-replicas-max-lag 0` disables it. INFO reports good replicas only if
- * there is a limit.
+ * Returns the limit that is in effect: `min-replicas-max-lag 0` disables it.
  * @param {Record<string, string>} config
- * @param {Record<string, string>} info
  */
-function minReplicas(config, info) {
+function minReplicas(config) {
   if ((config['min-replicas-max-lag'] ?? config['min-slaves-max-lag']) === '0') return 0;
-  const configured = toNumber(config['min-replicas-to-write'] ?? config['min-slaves-to-write']);
-  if (configured !== undefined) return configured;
-  return info.role === 'master' && info.min_slaves_good_slaves === undefined ? 0 : undefined;
+  return toNumber(config['min-replicas-to-write'] ?? config['min-slaves-to-write']);
 }
 
 /**
  * @param {any} client
  * @param {string[]} unseen
- * @returns {Promise<Record<string, string>>}
+ * @returns {Promise<Pick<NodeFacts, 'minReplicas' | 'snapshots' | 'syncDelay'>>}
  */
 async function readConfig(client, unseen) {
   /** @type {Record<string, string>} */
@@ -131,7 +127,28 @@ async function readConfig(client, unseen) {
   for (const pattern of ['min-*', 'save', 'repl-diskless-sync*']) {
     Object.assign(config, toObject(await ask(client, unseen, 'config', 'get', pattern)));
   }
-  return config;
+  return {
+    minReplicas: minReplicas(config),
+    snapshots: config.save === undefined ? undefined : config.save !== '',
+    syncDelay:
+      config['repl-diskless-sync'] === 'yes' ? toNumber(config['repl-diskless-sync-delay']) : undefined
+  };
+}
+
+/**
+ * Asks those nodes again that have refused CONFIG GET to the apps' user.
+ * @param {NodeFacts[]} nodes
+ * @param {any} operator options with the operator's credentials
+ */
+async function completeConfig(nodes, operator) {
+  const askAgain = async (/** @type {NodeFacts} */ node) => {
+    const { client } = await dial({ ...fromText(node.address), ...nodeAccess(operator) });
+    if (!client) return;
+    const config = await readConfig(client, []).finally(() => client.disconnect());
+    if (config.snapshots === undefined) return;
+    Object.assign(node, config, { unseen: node.unseen.filter((name) => name !== 'CONFIG GET') });
+  };
+  await Promise.all(nodes.filter(({ unseen }) => unseen.includes('CONFIG GET')).map(askAgain));
 }
 
 /**
@@ -217,10 +234,10 @@ async function examine(client, options, canWrite) {
     replicasInRole: role === 'master' && Array.isArray(roleReply?.[2]) ? roleReply[2].length : undefined,
     follows: masterIn(info, roleReply),
     followers: followersIn(info, roleReply),
-    minReplicas: minReplicas(config, info),
-    snapshots: config.save === undefined ? undefined : config.save !== '',
-    syncDelay:
-      config['repl-diskless-sync'] === 'yes' ? toNumber(config['repl-diskless-sync-delay']) : undefined,
+    ...config,
+    // INFO reports good replicas only if there is a limit.
+    minReplicas:
+      config.minReplicas ?? (info.role === 'master' && !('min_slaves_good_slaves' in info) ? 0 : undefined),
     ...tried,
     unavailable: !canWrite && role === 'slave' ? await queueCommands(client) : undefined,
     deniedAtParting: isTried ? await deniedClientCommands(client) : undefined,
@@ -256,4 +273,4 @@ async function collectNode(address, options, expected) {
   }
 }
 
-module.exports = { collectNode };
+module.exports = { collectNode, completeConfig };

@@ -258,7 +258,7 @@ async function examineNodes(nodes, transaction, certificates) {
 }
 
 /**
- * Adds `promotion` to the nodes, and `votesDenied` to the Sentinels.
+ * Adds `promotion` to the nodes, and `votesDenied` and `resolvesNames` to the Sentinels.
  * @param {import('./types').Facts} facts
  * @param {any} options with the credentials that may read the most
  */
@@ -278,6 +278,8 @@ async function collectPromotion({ nodes, unannounced = [], sentinels, tls }, opt
       Promise.all(
         connected.map(async ({ server, client }) => {
           server.votesDenied = await ifKnown(deniedToSentinels(client, async () => VOTE));
+          const config = await ask(client, [], 'sentinel', 'config', 'get', 'resolve-hostnames');
+          server.resolvesNames = config && toObject(config)['resolve-hostnames'] === 'yes';
         })
       )
     )

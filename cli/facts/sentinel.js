@@ -191,14 +191,12 @@ async function examine(client, name) {
   if (role !== undefined && role !== 'sentinel') return { role, rtt, denied };
 
   await waitForConnections(client, name);
-  const [group, info, check, id, config] = await Promise.all([
+  const [group, info, check, id] = await Promise.all([
     groupFacts(client, name, denied),
     infoFacts(client, denied),
     quorumCheck(client, name, denied),
-    ask(client, denied, 'sentinel', 'myid'),
-    ask(client, [], 'sentinel', 'config', 'get', 'resolve-hostnames')
+    ask(client, denied, 'sentinel', 'myid')
   ]);
-  const resolvesNames = config && toObject(config)['resolve-hostnames'] === 'yes';
 
   const masters =
     group.names === null ? instancesIn(await ask(client, denied, 'sentinel', 'masters')) : undefined;
@@ -211,7 +209,6 @@ async function examine(client, name) {
     role,
     rtt,
     id,
-    resolvesNames,
     subscribed,
     ...group,
     ...info,
