@@ -15,7 +15,7 @@ const MAX_DEADLINE_MS = 2 ** 32 - 1;
 
 const { BYTES, SCRIPT, IDEMPOTENT, ADMIN, NO_DATA, NO_RETRY, OBJECT, REPLAYABLE, UNWATCH, WATCH, WRITE } =
   FLAGS;
-const { KEYLESS, NAMES_KEYS, ONE_KEY } = FLAGS;
+const { KEYLESS, NAMES_KEYS, ONE_KEY, TAKES_ITEM } = FLAGS;
 
 /** The flags that tell the addon which arguments are keys. It needs them to let reads pass waiting writes. */
 const KEY_FLAGS = { first: ONE_KEY | NAMES_KEYS, several: NAMES_KEYS, unknown: 0 };
@@ -50,6 +50,9 @@ const UNCONDITIONAL_WRITES = new Set(
   'append decr decrby hincrby hincrbyfloat incr incrby incrbyfloat lpush ltrim rpush xtrim zincrby'.split(' ')
 );
 
+/** The pops that do not block. */
+const POPS = new Set('lmpop lpop rpop spop zmpop zpopmax zpopmin'.split(' '));
+
 /**
  * The texts of the package's own scripts, with the flags that EVAL has for them besides its usual ones.
  * @type {Map<unknown, number>}
@@ -59,7 +62,7 @@ const SCRIPT_FLAGS = new Map();
 /**
  * Declares that EVAL of this script may be retried, or be sent to a promoted replica before the Sentinels confirm it.
  * @param {string} lua
- * @param {number} flags `IDEMPOTENT`, `REPLAYABLE` or both
+ * @param {number} flags `IDEMPOTENT`, `REPLAYABLE` or both, and `TAKES_ITEM` for a pop
  */
 function withScriptFlags(lua, flags) {
   SCRIPT_FLAGS.set(lua, flags);
@@ -128,6 +131,7 @@ function classify(name) {
   // An unknown command may write, so it is held during a failover and is never retried.
   if (kind === undefined || SCRIPT_COMMANDS.test(name)) return WRITE | SCRIPT;
   if (NO_DATA_WRITES.has(name)) return WRITE | NO_DATA;
+  if (POPS.has(name)) return WRITE | TAKES_ITEM;
   if (IDEMPOTENT_WRITES.has(name)) return WRITE | IDEMPOTENT | REPLAYABLE;
   return UNCONDITIONAL_WRITES.has(name) ? WRITE | REPLAYABLE : WRITE;
 }

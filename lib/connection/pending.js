@@ -1,7 +1,15 @@
 'use strict';
 
 const path = require('node:path');
-const { BLOCKING, BLOCKING_POP, CHANGES_USER, SELECT, SUBSCRIPTION, WRITE } = require('../commands/delivery');
+const {
+  BLOCKING,
+  BLOCKING_POP,
+  CHANGES_USER,
+  SELECT,
+  SUBSCRIPTION,
+  TAKES_ITEM,
+  WRITE
+} = require('../commands/delivery');
 const { observe } = require('../metrics/trace');
 const { ROOT } = require('../root');
 
@@ -21,9 +29,6 @@ const LIB_FOLDER = path.join(ROOT, 'lib') + path.sep;
  * @property {import('../metrics/trace').OnSettled | undefined} onSettled called before the promise is settled
  * @property {unknown} [request] what an auxiliary connection needs to move the request to the main one
  */
-
-/** The pops that do not block. */
-const POP = /^(?:[lrs]pop|[lz]mpop|zpopmin|zpopmax)$/i;
 
 const ignore = () => undefined;
 
@@ -97,7 +102,7 @@ class PendingTable {
     // This runs for each command of an `exit` listener, so it stops at the first other write.
     for (const pending of this.slots) {
       if (pending === undefined || !(pending.flags & WRITE) || pending.name === 'quit') continue;
-      if (!(pending.flags & BLOCKING_POP || POP.test(pending.name))) return false;
+      if (!(pending.flags & (BLOCKING_POP | TAKES_ITEM))) return false;
       hasPop = true;
     }
     return hasPop;

@@ -31,7 +31,8 @@ exports.FLAGS = {
   UNDECIDED: 33554432,
   CHANGES_USER: 67108864,
   OPTIONAL: 134217728,
-  DELAYED: 268435456
+  DELAYED: 268435456,
+  TAKES_ITEM: 536870912
 };
 
 /** Kinds of tokens: `src/resp/tape/token.rs`. */
