@@ -5,7 +5,9 @@
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
+const { allowDebug } = require('../support/busy-server');
 const { clientFor, sentinelsFor } = require('../support/fixtures');
+const { pollUntil } = require('../support/poll-until');
 
 /** Promotes the only replica after it has missed the writes of `write`. */
 async function failOverToLaggingReplica(t, { rights = '', options = {} }, write) {
@@ -53,6 +55,25 @@ describe('acknowledged writes that the new master lacks', { concurrency: true },
     // SELECT closes the idle auxiliary connection.
     await client.select(1);
     assert.deepEqual([commands.abandoned, client.stats().possiblyLostWrites], [20, 20]);
+  });
+
+  it('cause no warning if an auxiliary connection has only met a new replication id', async (t) => {
+    const deployment = await sentinelsFor(t, { replicas: 1, downAfter: 10_000, args: await allowDebug() });
+    const { client } = clientFor(t, deployment);
+    const codes = [];
+    client.on('warning', ({ code }) => codes.push(code));
+    await client.ping();
+    await Promise.all([client.blpop('jobs', 0), client.rpush('jobs', 'job')]);
+    // SELECT closes the idle auxiliary connection.
+    await client.select(1);
+    client.blpop('jobs', 0).catch(() => undefined);
+    await pollUntil(async () => /blocked_clients:1/.test(await deployment.master.cli('INFO', 'clients')));
+    await deployment.master.cli('DEBUG', 'CHANGE-REPL-ID');
+    await client.get('key');
+
+    await Promise.all([once(client, 'failover'), deployment.failover()]);
+    await client.get('key');
+    assert.ok(!codes.includes('REDIS_WRITES_POSSIBLY_LOST'));
   });
 
   it('are counted with all recent writes if the ACL denies INFO and ROLE', async (t) => {

@@ -334,3 +334,55 @@ test('no write fails if the Sentinels report a busy master under another address
     []
   );
 });
+
+/**
+ * Lets a client write on a promoted replica, which is a replica again when it is announced. An outdated Sentinel then
+ * leads the client back to the old master. `announce` lets both Sentinels report a later master.
+ */
+async function backOnOldMaster(t) {
+  const { master, replica } = await pairFor(t);
+  const fakes = await Promise.all([fakeSentinel(t, { master }), fakeSentinel(t, { master })]);
+  const [leader] = fakes;
+  const { client } = clientFor(t, { sentinels: fakes, name: NAME });
+  const warnings = [];
+  client.on('warning', ({ code, message }) => code.endsWith('POSSIBLY_LOST') && warnings.push(message));
+  await client.ping();
+  await pollUntil(async () => leader.listeners.size > 0);
+
+  const [from, to] = [master, replica].map((node) => addressOf(node).join(' '));
+  await replica.cli('REPLICAOF', 'NO', 'ONE');
+  leader.publish('+promoted-slave', `slave ${nodeOf(replica)} ${to} @ ${NAME} ${from}`);
+  await nextEvent(client, 'node');
+  await client.set('key', 'value');
+  // Nothing listens at this address, so the replica keeps its data.
+  await replica.cli('REPLICAOF', '127.0.0.1', 1);
+  await Promise.all([nextEvent(client, 'close'), replica.cli('CLIENT', 'KILL', 'TYPE', 'normal')]);
+  leader.says = { master: replica, epoch: 2 };
+  leader.publish('+switch-master', `${NAME} ${from} ${to}`);
+  assert.equal(await nextEvent(client, 'node'), nodeOf(master));
+  assert.equal(client.health().possiblyLost, 1);
+
+  async function announce(node) {
+    for (const fake of fakes) fake.says = { master: node, epoch: 3 };
+    leader.publish('+failover-end', `master ${NAME} ${to}`);
+    await client.incr('later');
+  }
+  return { announce, master, replica, warnings };
+}
+
+for (const next of ['the old master', 'a third node']) {
+  test(`the writes on an announced node are reported as lost if ${next} replaces it`, async (t) => {
+    const third = await redisFor(t);
+    const { announce, master, warnings } = await backOnOldMaster(t);
+    await announce(next === 'a third node' ? third : master);
+    await pollUntil(async () => warnings.length > 0);
+    assert.deepEqual(warnings, ['the master has changed: 1 acknowledged writes are possibly lost']);
+  });
+}
+
+test('no write is reported as lost after a detour over the old master', async (t) => {
+  const { announce, replica, warnings } = await backOnOldMaster(t);
+  await replica.cli('REPLICAOF', 'NO', 'ONE');
+  await announce(replica);
+  assert.deepEqual(warnings, []);
+});

@@ -12,6 +12,7 @@ mod kept_socket;
 mod liveness;
 mod machine;
 mod reports;
+mod unreported;
 
 pub use driver::{SessionHandle, run};
 pub use execution_check::reconnect;

@@ -1,5 +1,6 @@
 //! Counts the effects of a failover on commands, and reports them to the application once all replays have completed.
 
+use super::unreported::Unreported;
 use crate::address::Address;
 use crate::client::Client;
 use crate::dispatcher::Counters;
@@ -21,6 +22,7 @@ pub struct Reports {
     node: Option<Address>,
     /// The total of possibly lost writes after that connection was attached, or at the last report.
     lost_before: u64,
+    unreported: Unreported,
 }
 
 impl Reports {
@@ -44,11 +46,20 @@ impl Reports {
     pub fn attached(&mut self, node: &Address, client: &Client) {
         let total = client.load().counters.replays.lost;
         let lost = total - std::mem::replace(&mut self.lost_before, total);
-        let is_same_node = self.node.replace(node.clone()).as_ref() == Some(node);
-        if is_same_node && lost > 0 {
-            let message =
-                format!("{node} has restarted: {lost} acknowledged writes are possibly lost");
-            client.outbox.notify(Notice::Warning("REDIS_WRITES_POSSIBLY_LOST", message));
+        let Some(from) = self.node.replace(node.clone()) else { return };
+        if from == *node {
+            return warn_of_loss(client, &format!("{node} has restarted"), lost);
+        }
+
+        // What an auxiliary connection has counted between two failovers may be due to a detour of its own.
+        let in_failover = lost.min(total - self.before.replays.lost);
+        self.unreported.change_node(from, node, in_failover);
+    }
+
+    /// Warns of the possibly lost writes that no event has counted, once the client has a master again.
+    pub fn warn_of_rest(&mut self, client: &Client) {
+        if self.is_empty() {
+            warn_of_loss(client, "the master has changed", self.unreported.take());
         }
     }
 
@@ -75,6 +86,7 @@ impl Reports {
 
         if let Some((node, before)) = self.abandoned.take() {
             let ReplayCounts { writes, differing, lost } = now.replays.since(before);
+            self.unreported.subtract(lost);
             client.outbox.notify(Notice::Warning(
                 "REDIS_PROMOTION_ABANDONED",
                 format!("Sentinels did not keep {node} as the master: {writes} writes that it had acknowledged were replayed on the new master ({differing} of them with a different reply), and {lost} are possibly lost"),
@@ -101,7 +113,15 @@ impl Reports {
         }
 
         self.lost_before = now.replays.lost;
+        self.unreported.subtract(report.commands.replays.lost);
         self.begin(client);
         client.outbox.notify(Notice::Failover(report));
+    }
+}
+
+fn warn_of_loss(client: &Client, cause: &str, lost: u64) {
+    if lost > 0 {
+        let message = format!("{cause}: {lost} acknowledged writes are possibly lost");
+        client.outbox.notify(Notice::Warning("REDIS_WRITES_POSSIBLY_LOST", message));
     }
 }

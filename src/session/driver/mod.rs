@@ -173,6 +173,9 @@ impl Driver {
         for action in actions {
             self.execute(action);
         }
+        if self.replacing.is_none() && self.machine.is_steady(self.client.now()) {
+            self.reports.warn_of_rest(&self.client);
+        }
 
         if is_resume {
             self.client.direct(Directive::PauseHandled);
