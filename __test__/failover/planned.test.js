@@ -4,9 +4,17 @@ const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { faultById } = require('../chaos/faults');
 const { runFault } = require('../chaos/run');
-const { PATIENT_SENTINELS, QUICK_SENTINELS, SHORT_PERIODS } = require('../support/fixtures');
+const {
+  PATIENT_SENTINELS,
+  QUICK_SENTINELS,
+  SHORT_PERIODS,
+  clientFor,
+  sentinelsFor
+} = require('../support/fixtures');
 const { LONG } = require('../support/long-tests');
-const { withHeldAnnouncement } = require('./pause-leader');
+const { nextEvent } = require('../support/next-event');
+const { pollUntil } = require('../support/poll-until');
+const { holdAnnouncement, withHeldAnnouncement } = require('./pause-leader');
 
 /**
  * Runs a fault that must not lose a write or fail a command.
@@ -27,6 +35,20 @@ describe('a failover of a healthy master', () => {
     const deployment = { ...PATIENT_SENTINELS, periods: SHORT_PERIODS };
     const { firstWrite } = await runWithoutLoss('planned', { deployment }, withHeldAnnouncement);
     assert.ok(typeof firstWrite === 'number' && firstWrite < 0);
+  });
+
+  it('reports how long a lock has waited for the announcement', async (t) => {
+    const deployment = await sentinelsFor(t, { ...PATIENT_SENTINELS, replicas: 1, sentinels: 1, quorum: 1 });
+    const { client } = clientFor(t, deployment);
+    await client.ping();
+    const [leader] = deployment.sentinels;
+    const release = await holdAnnouncement(leader, deployment.name);
+    await Promise.all([nextEvent(client, 'node'), leader.cli('SENTINEL', 'FAILOVER', deployment.name)]);
+
+    const lock = client.set('lock', 'mine', 'NX');
+    await pollUntil(() => client.health().oldest >= 100);
+    const [{ commands }] = await Promise.all([nextEvent(client, 'failover'), release(), lock]);
+    assert.ok(commands.held === 1 && commands.longestWait >= 100, JSON.stringify(commands));
   });
 
   it('sends writes that the old master had paused to the new master in a rolling update', LONG, () =>

@@ -33,7 +33,7 @@ impl Reports {
         }
     }
 
-    /// Records the waiting commands just before a connection is attached, or the same one is used again.
+    /// Records the waiting commands just before a connection is attached, the gate opens, or a failover is reported.
     pub fn resume(&mut self, client: &Client) {
         let load = client.load();
         self.held = self.held.max(load.waiting);

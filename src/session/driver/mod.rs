@@ -218,6 +218,8 @@ impl Driver {
             Action::Outage(outage) => self.client.direct(Directive::Outage(outage)),
             Action::Unserved => self.on_search_failed(),
             Action::Notify(Notice::Failover(report)) => {
+                // The gate opens only after this action, so the commands that it holds are not counted yet.
+                self.reports.resume(&self.client);
                 self.reports.failover = Some(report);
                 self.report();
             }
