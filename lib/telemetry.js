@@ -150,13 +150,25 @@ function poolMetrics(meter) {
     unit: '{request}'
   });
 
+  /** @type {Set<string>} */
+  let previous = new Set();
+
   const observe = (/** @type {import('@opentelemetry/api').BatchObservableResult} */ result) => {
+    // The SDK exports a pool's last values for ever, so a pool that is gone ends with zeros.
+    const pools = new Map([...previous].map((name) => [name, { used: 0, waiting: 0 }]));
+    previous = new Set();
     for (const client of reportedClients()) {
       const stats = statsOf(coreOf(client));
-      const pool = { 'db.client.connection.pool.name': stats.name ?? `client-${stats.client}` };
-      const used = { ...pool, 'db.client.connection.state': 'used' };
-      result.observe(connections, connected(stats), used);
-      result.observe(pending, stats.queue.commands, pool);
+      const name = stats.name ?? `client-${stats.client}`;
+      const { used = 0, waiting = 0 } = pools.get(name) ?? {};
+      pools.set(name, { used: used + connected(stats), waiting: waiting + stats.queue.commands });
+      previous.add(name);
+    }
+
+    for (const [name, { used, waiting }] of pools) {
+      const pool = { 'db.client.connection.pool.name': name };
+      result.observe(connections, used, { ...pool, 'db.client.connection.state': 'used' });
+      result.observe(pending, waiting, pool);
     }
   };
 

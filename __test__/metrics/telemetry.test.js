@@ -245,6 +245,20 @@ describe('the OpenTelemetry instrumentation', () => {
     );
   });
 
+  it('adds up the clients of one name, and reports 0 once they are closed', async () => {
+    const counts = () =>
+      meter
+        .collect()
+        .filter(({ name }) => name === 'db.client.connection.count')
+        .filter(({ attributes }) => attributes['db.client.connection.pool.name'] === 'pair')
+        .map(({ value }) => value);
+    const pair = [1, 2].map(() => client.duplicate({ connectionName: 'pair' }));
+    await Promise.all(pair.map((one) => one.ping()));
+    const whileOpen = counts();
+    await Promise.all(pair.flatMap((one) => [nextEvent(one, 'end'), one.quit()]));
+    assert.deepEqual([whileOpen, counts(), counts()], [[2], [0], []]);
+  });
+
   it('records nothing after it is stopped', async () => {
     stop();
     await client.get('telemetry:none');
