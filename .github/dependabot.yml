@@ -1,0 +1,47 @@
+version: 2
+updates:
+  # A test fails until `npm run third-party` has written the new versions into docs/THIRD_PARTY.md.
+  - package-ecosystem: cargo
+    directory: /
+    schedule:
+      interval: monthly
+    groups:
+      crates:
+        patterns: ["*"]
+    ignore:
+      # Cargo.toml says why this version is fixed.
+      - dependency-name: idna_adapter
+
+  - package-ecosystem: npm
+    directory: /
+    schedule:
+      interval: monthly
+    groups:
+      npm-packages:
+        patterns: ["*"]
+    ignore:
+      # The types must be those of the oldest supported Node.js.
+      - dependency-name: "@types/node"
+        update-types: ["version-update:semver-major"]
+
+  - package-ecosystem: npm
+    directory: /scripts/development
+    schedule:
+      interval: monthly
+    groups:
+      compared-packages:
+        patterns: ["*"]
+    ignore:
+      # The tests compare the helpers and their stored data with those of version 0.8.21.
+      - dependency-name: "@jambonz/realtimedb-helpers"
+      # The manual names major versions that the tests use, such as ioredis 5 and connect-redis 8.
+      - dependency-name: "*"
+        update-types: ["version-update:semver-major"]
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
+    groups:
+      actions:
+        patterns: ["*"]
