@@ -7,83 +7,13 @@
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
 const { clientFor, proxiesFor, redisFor, sentinelsFor } = require('../support/fixtures');
-const { RespParser, encodeCommand } = require('../../scripts/servers/resp-parser');
 const { eventually, nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
-const { mockServerFor } = require('../support/mock-server');
+const { NAME, addressOf, fakeSentinel, nodeOf, pairFor } = require('./fake-sentinel');
 
-const NAME = 'mymaster';
 /** Data nodes that refuse to be asked for their role. */
 const NO_ROLE = { users: ['app on >app ~* &* +@all -role'] };
 const APP = { username: 'app', password: 'app' };
-
-const nodeOf = ({ host, port }) => `${host}:${port}`;
-const addressOf = ({ host, port }) => [host, String(port)];
-
-/** Speaks just enough of Sentinel's language to be asked and listened to. */
-class FakeSentinel {
-  /** @param {{master: any, epoch?: number, replicas?: any[], info?: string}} says may be changed at any time */
-  constructor(says) {
-    this.says = says;
-    /** How often it was asked for the master. */
-    this.asked = 0;
-    this.listeners = new Set();
-  }
-
-  serve(socket) {
-    const parser = new RespParser();
-    socket.on('close', () => this.listeners.delete(socket));
-    socket.on('data', (chunk) => {
-      for (const { value } of parser.push(chunk)) socket.write(this.answer(socket, value));
-    });
-  }
-
-  answer(socket, [command, ...args]) {
-    if (/^psubscribe$/i.test(command)) {
-      this.listeners.add(socket);
-      return args
-        .map((pattern, i) => `*3\r\n$10\r\npsubscribe\r\n$2\r\n${pattern}\r\n:${i + 1}\r\n`)
-        .join('');
-    }
-    if (/^info$/i.test(command) && this.says.info) return bulk(this.says.info);
-    return /^sentinel$/i.test(command) ? this.sentinel(args[0].toLowerCase()) : '+OK\r\n';
-  }
-
-  /** A list of texts has the form of a command, so that `encodeCommand` can write it. */
-  sentinel(question) {
-    const { master, epoch = 1, replicas = [] } = this.says;
-    if (question === 'get-master-addr-by-name') {
-      this.asked++;
-      return encodeCommand(addressOf(master));
-    }
-    if (question === 'master') return encodeCommand(['name', NAME, 'config-epoch', epoch]);
-    if (question === 'replicas') return `*${replicas.length}\r\n${replicas.map(asReplica).join('')}`;
-    return '*0\r\n';
-  }
-
-  publish(channel, message) {
-    const pattern = `${channel[0]}*`;
-    for (const socket of this.listeners) socket.write(encodeCommand(['pmessage', pattern, channel, message]));
-  }
-}
-
-const bulk = (text) => `$${Buffer.byteLength(text)}\r\n${text}\r\n`;
-const asReplica = ({ host, port }) => encodeCommand(['ip', host, 'port', port, 'flags', 'slave']);
-
-async function fakeSentinel(t, says) {
-  const fake = new FakeSentinel(says);
-  const { port } = await mockServerFor(t, { onConnect: (socket) => fake.serve(socket) });
-  return Object.assign(fake, { host: '127.0.0.1', port });
-}
-
-/** A Redis that goes away with its test. */
-/** A master and its replica, linked. */
-async function pairFor(t, options) {
-  const master = await redisFor(t, options);
-  const replica = await redisFor(t, { ...options, replicaOf: master });
-  await pollUntil(async () => (await replica.cli('ROLE'))[3] === 'connected');
-  return { master, replica };
-}
 
 /** A client that knows `fake` and nobody else. */
 function clientOf(t, fake, options) {
@@ -333,56 +263,4 @@ test('no write fails if the Sentinels report a busy master under another address
     results.filter((result, i) => result !== i + 1),
     []
   );
-});
-
-/**
- * Lets a client write on a promoted replica, which is a replica again when it is announced. An outdated Sentinel then
- * leads the client back to the old master. `announce` lets both Sentinels report a later master.
- */
-async function backOnOldMaster(t) {
-  const { master, replica } = await pairFor(t);
-  const fakes = await Promise.all([fakeSentinel(t, { master }), fakeSentinel(t, { master })]);
-  const [leader] = fakes;
-  const { client } = clientFor(t, { sentinels: fakes, name: NAME });
-  const warnings = [];
-  client.on('warning', ({ code, message }) => code.endsWith('POSSIBLY_LOST') && warnings.push(message));
-  await client.ping();
-  await pollUntil(async () => leader.listeners.size > 0);
-
-  const [from, to] = [master, replica].map((node) => addressOf(node).join(' '));
-  await replica.cli('REPLICAOF', 'NO', 'ONE');
-  leader.publish('+promoted-slave', `slave ${nodeOf(replica)} ${to} @ ${NAME} ${from}`);
-  await nextEvent(client, 'node');
-  await client.set('key', 'value');
-  // Nothing listens at this address, so the replica keeps its data.
-  await replica.cli('REPLICAOF', '127.0.0.1', 1);
-  await Promise.all([nextEvent(client, 'close'), replica.cli('CLIENT', 'KILL', 'TYPE', 'normal')]);
-  leader.says = { master: replica, epoch: 2 };
-  leader.publish('+switch-master', `${NAME} ${from} ${to}`);
-  assert.equal(await nextEvent(client, 'node'), nodeOf(master));
-  assert.equal(client.health().possiblyLost, 1);
-
-  async function announce(node) {
-    for (const fake of fakes) fake.says = { master: node, epoch: 3 };
-    leader.publish('+failover-end', `master ${NAME} ${to}`);
-    await client.incr('later');
-  }
-  return { announce, master, replica, warnings };
-}
-
-for (const next of ['the old master', 'a third node']) {
-  test(`the writes on an announced node are reported as lost if ${next} replaces it`, async (t) => {
-    const third = await redisFor(t);
-    const { announce, master, warnings } = await backOnOldMaster(t);
-    await announce(next === 'a third node' ? third : master);
-    await pollUntil(async () => warnings.length > 0);
-    assert.deepEqual(warnings, ['the master has changed: 1 acknowledged writes are possibly lost']);
-  });
-}
-
-test('no write is reported as lost after a detour over the old master', async (t) => {
-  const { announce, replica, warnings } = await backOnOldMaster(t);
-  await replica.cli('REPLICAOF', 'NO', 'ONE');
-  await announce(replica);
-  assert.deepEqual(warnings, []);
 });

@@ -125,3 +125,58 @@ fn warn_of_loss(client: &Client, cause: &str, lost: u64) {
         client.outbox.notify(Notice::Warning("REDIS_WRITES_POSSIBLY_LOST", message));
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::{Config, Endpoint};
+    use crate::tests::support::{lose_writes, loss_warnings, node};
+    use tokio::sync::mpsc::unbounded_channel;
+
+    fn unconnected() -> (Reports, Client) {
+        let config = Config::for_tests(Endpoint::Unix("unused".into()));
+        (Reports::default(), Client::new(&config, unbounded_channel().0))
+    }
+
+    #[test]
+    fn the_first_connection_is_neither_a_restart_nor_a_change_of_the_master() {
+        let (mut reports, client) = unconnected();
+        lose_writes(&client, 1);
+        reports.attached(&node(0), &client);
+        reports.warn_of_rest(&client);
+        assert_eq!(loss_warnings(&client), [""; 0]);
+    }
+
+    #[test]
+    fn a_restart_is_reported_even_if_an_auxiliary_connection_has_noticed_it_first() {
+        let (mut reports, client) = unconnected();
+        reports.attached(&node(0), &client);
+        lose_writes(&client, 2);
+        reports.begin(&client);
+        reports.attached(&node(0), &client);
+        assert_eq!(
+            loss_warnings(&client),
+            ["10.0.0.1:7000 has restarted: 2 acknowledged writes are possibly lost"]
+        );
+    }
+
+    #[test]
+    fn the_warning_waits_for_that_of_an_abandoned_promotion_and_counts_only_the_rest() {
+        let (mut reports, client) = unconnected();
+        reports.attached(&node(0), &client);
+        lose_writes(&client, 3);
+        reports.attached(&node(1), &client);
+        reports.abandon(node(1), &client);
+        lose_writes(&client, 2);
+        reports.attached(&node(2), &client);
+        reports.warn_of_rest(&client);
+        assert_eq!(loss_warnings(&client), [""; 0]);
+
+        reports.emit(&client);
+        reports.warn_of_rest(&client);
+        assert_eq!(
+            loss_warnings(&client),
+            ["the master has changed: 3 acknowledged writes are possibly lost"]
+        );
+    }
+}

@@ -1,10 +1,14 @@
-//! Support for the seeded tests: a random number generator, a socket pair, and builders for nodes and Sentinel
-//! reports.
+//! Support for the tests of several modules: a random number generator, a socket pair, builders for nodes and Sentinel
+//! reports, and lost writes.
 
 use crate::address::Address;
-use crate::client::Input;
+use crate::client::{Client, Input};
+use crate::config::{Config, Endpoint};
 use crate::connection::Stream;
+use crate::dispatcher::{Flags, Request};
 use crate::error::Error;
+use crate::outbox::Notice;
+use crate::resp::Tape;
 use crate::sentinel::{
     Access, Answer, Listed, PeerReport, SentinelEvent, SentinelId, SentinelUpdate, View,
 };
@@ -12,6 +16,7 @@ use crate::time::Millis;
 use socket2::SockRef;
 use std::os::unix::net::UnixStream;
 use std::sync::Arc;
+use tokio::sync::mpsc::unbounded_channel;
 
 /// The xorshift64* generator, which gives the same sequence on every platform.
 pub struct Rng(u64);
@@ -149,4 +154,27 @@ pub fn seeds(count: u64) -> std::ops::Range<u64> {
         Some((first, end)) => number(first)..number(end),
         None => number(&named)..number(&named) + 1,
     }
+}
+
+/// Makes `client` count this many more writes as possibly lost: an auxiliary connection closes with pending replays.
+pub fn lose_writes(client: &Client, count: usize) {
+    let config = Config::for_tests(Endpoint::Unix("unused".into()));
+    let auxiliary = Client::new(&config, unbounded_channel().0);
+    auxiliary.make_auxiliary_of(client);
+    let incr = redis::cmd("incr").arg("n").get_packed_command();
+    let flags = Flags::WRITE | Flags::REPLAY;
+    let replays =
+        (0..count).map(|_| Request { flags, ..Request::internal(incr.clone().into(), 0) });
+    auxiliary.dispatcher().submit(replays, &mut Tape::default());
+    auxiliary.close();
+}
+
+/// Collects the notices of `client`, and returns the messages of the warning `REDIS_WRITES_POSSIBLY_LOST`.
+pub fn loss_warnings(client: &Client) -> Vec<String> {
+    let (_, notices) = client.outbox.drain(Tape::default());
+    let messages = notices.into_iter().filter_map(|notice| match notice {
+        Notice::Warning("REDIS_WRITES_POSSIBLY_LOST", message) => Some(message),
+        _ => None,
+    });
+    messages.collect()
 }

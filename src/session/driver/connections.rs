@@ -231,10 +231,11 @@ impl Driver {
 mod tests {
     use super::*;
     use crate::config::Config;
+    use crate::connection::Role;
     use crate::dispatcher::{Flags, Request};
     use crate::resp::{Reply, Tape};
     use crate::session::driver::prepare;
-    use crate::tests::support::{node, socket_pair};
+    use crate::tests::support::{lose_writes, loss_warnings, node, socket_pair};
     use std::io::Read;
     use std::os::unix::net::UnixStream;
     use std::thread;
@@ -282,5 +283,51 @@ mod tests {
         let mut received = Vec::new();
         next.read_to_end(&mut received).expect_err("the connection stays open");
         assert_eq!(received, incr);
+    }
+
+    #[tokio::test]
+    async fn the_input_that_attaches_a_connection_reports_what_its_node_lacks() {
+        let lost = "the master has changed: 1 acknowledged writes are possibly lost";
+        // `dialled` leads to node 0, so a route that begins there is a detour.
+        for (first, expected) in [(0, vec![]), (2, vec![lost])] {
+            let config = Config::for_tests(Endpoint::Unix("unused".into()));
+            let (mut driver, _inputs) = prepare(config);
+            driver.reports.attached(&node(first), &driver.client);
+            lose_writes(&driver.client, 1);
+            driver.reports.attached(&node(1), &driver.client);
+
+            driver.machine.handle(0, Input::Connect);
+            let _server = dialled(&mut driver, 1).await;
+            driver.handle(Input::DialReady(1, Role::Master));
+            assert_eq!(loss_warnings(&driver.client), expected, "from node {first}");
+        }
+    }
+
+    #[tokio::test]
+    async fn no_write_is_reported_as_lost_while_a_replacement_ends_a_detour() {
+        let config = Config::for_tests(Endpoint::Unix("unused".into()));
+        let (mut driver, _inputs) = prepare(config);
+        let client = Arc::clone(&driver.client);
+        // The machine gets its connection without a dial.
+        driver.machine.handle(0, Input::Connect);
+        let _detour = dialled(&mut driver, 1).await;
+        driver.handle(Input::DialReady(1, Role::Master));
+
+        // The client leaves node 0, to which `dialled` leads back, for a node that lacks a write.
+        lose_writes(&client, 1);
+        driver.reports.attached(&node(1), &client);
+
+        // The next connection has to wait for the outcome of this write.
+        let incr = redis::cmd("incr").arg("n").get_packed_command();
+        let write = Request { flags: Flags::WRITE, ..Request::internal(incr.into(), 0) };
+        client.update_and_flush(|dispatcher| dispatcher.submit([write], &mut Tape::default()));
+        let _next = dialled(&mut driver, 2).await;
+        driver.check_and_attach(2, "replaced".into(), 0);
+
+        driver.handle(Input::Tick { silent: 0 });
+        assert!(driver.replacing.is_some() && driver.machine.is_steady(client.now()));
+        driver.handle(Input::ExecutionChecked);
+        assert!(client.dispatcher().uses(2));
+        assert_eq!(loss_warnings(&client), [""; 0]);
     }
 }
