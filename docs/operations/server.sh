@@ -17,7 +17,8 @@
 # - status, master-replies and is-ahead report facts, from which servers.sh decides whether a node may start.
 # - take-over promotes this server's replica if it has the newest data of a lost master.
 # - check-replies checks that this Sentinel reaches the other servers. install --checked-later leaves that check to it.
-# - is-master, send-data, receive-data and load-data are the steps of backup-data and restore-data.
+# - is-master finds the master for stop, restart, backup-data and restore-data.
+# - send-data, receive-data and load-data are the further steps of backup-data and restore-data.
 #
 # For maintainers: this script acts on one server, and servers.sh compares the servers. It is one file, because install
 # copies files one by one, and systemd may run it meanwhile. The shared functions come first, then a section for each

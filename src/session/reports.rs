@@ -42,7 +42,8 @@ impl Reports {
         }
     }
 
-    /// Warns of writes that a master has lost in a restart, for which there is no failover report.
+    /// Warns of writes that a master has lost in a restart, for which there is no failover report. After a change of
+    /// the node, it keeps the count for `warn_of_rest`.
     pub fn attached(&mut self, node: &Address, client: &Client) {
         let total = client.load().counters.replays.lost;
         let lost = total - std::mem::replace(&mut self.lost_before, total);
