@@ -11,6 +11,9 @@ const { Workload } = require('./workload');
 /** @typedef {import('../../scripts/servers/redis-server').RedisServer} RedisServer */
 /** @typedef {import('../../scripts/servers/chaos-proxy').ChaosProxy} ChaosProxy */
 
+/** The default of `FaultContext.limit`. */
+const LIMIT_MS = 12_000;
+
 /** The ACL user of the apps, where the settings have none. */
 const APP = { username: 'app', password: 'app' };
 
@@ -72,7 +75,7 @@ async function connectionTo(deployment, { proxied, options }, login) {
  * @param {{limit?: number, apps?: number, brief?: boolean}} [bounds]
  * @returns {Promise<FaultContext>}
  */
-async function createContext(client, fault, { limit = 12_000, apps = 1, brief = false } = {}) {
+async function createContext(client, fault, { limit = LIMIT_MS, apps = 1, brief = false } = {}) {
   const { options, login } = deploymentOf(fault);
   const deployment = await startSentinelDeployment(options);
   const watch = await watchSentinels(deployment);
@@ -110,4 +113,4 @@ async function closeContext(context) {
   await closing;
 }
 
-module.exports = { createContext, closeContext };
+module.exports = { LIMIT_MS, createContext, closeContext };

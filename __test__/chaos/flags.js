@@ -27,11 +27,13 @@ A time target must hold in the median run, and any other target in every run.
                    with --publish ${PUBLISHED_RUNS})
   --clients A,B    any of ${CLIENTS.join(', ')} (default native)
   --compare        run all of these clients
+  --down-after MS  use this down-after-milliseconds instead of 1000; faults other
+                   than kill, stop and planned may then miss their targets
   --server PATH    use this redis-server or valkey-server (also REDIS_SERVER_BIN)
   --json           print the results as JSON; progress goes to stderr
   --verbose        print the events that the clients emitted
   --publish        run the faults and clients of docs/failover on Node.js 24, and
-                   rewrite its tables and its picture (about 25 minutes)
+                   rewrite its tables and its picture (about 35 minutes)
   --no-write       with --publish: print the results only`;
 
 const OPTIONS = /** @type {const} */ ({
@@ -40,6 +42,7 @@ const OPTIONS = /** @type {const} */ ({
   runs: { type: 'string' },
   clients: { type: 'string' },
   compare: { type: 'boolean' },
+  'down-after': { type: 'string' },
   server: { type: 'string' },
   json: { type: 'boolean' },
   list: { type: 'boolean' },
@@ -61,11 +64,13 @@ function readList(flag, list, known) {
   return wanted;
 }
 
-/** @param {string} text */
-function readRuns(text) {
-  const runs = Number(text);
-  if (!Number.isInteger(runs) || runs < 1) refuse(USAGE, `--runs must be a positive integer, not "${text}"`);
-  return runs;
+/** @param {string} flag @param {string | undefined} text */
+function readPositiveInteger(flag, text) {
+  if (text === undefined) return undefined;
+  const value = Number(text);
+  if (!Number.isInteger(value) || value < 1)
+    refuse(USAGE, `${flag} must be a positive integer, not "${text}"`);
+  return value;
 }
 
 function readFlags() {
@@ -76,11 +81,15 @@ function readFlags() {
       '--publish replaces whole tables, so it cannot be combined with --only, --settings, --clients or --compare'
     );
   }
+  if (values.publish && values['down-after'])
+    refuse(USAGE, '--publish cannot be combined with --down-after, because the pages name that value');
+
   const defaultRuns = values.publish ? PUBLISHED_RUNS : undefined;
   return {
     publish: values.publish ?? false,
     only: readPattern(USAGE, '--only', values.only ?? '', 'i'),
-    runs: values.runs === undefined ? defaultRuns : readRuns(values.runs),
+    runs: readPositiveInteger('--runs', values.runs) ?? defaultRuns,
+    downAfter: readPositiveInteger('--down-after', values['down-after']),
     clients: values.compare ? CLIENTS : readList('--clients', values.clients ?? 'native', CLIENTS),
     settings: readList('--settings', values.settings ?? SETTINGS.join(), SETTINGS),
     server: values.server,

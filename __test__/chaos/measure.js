@@ -2,6 +2,7 @@
 
 // Runs one fault as often as its rows need.
 
+const { LIMIT_MS } = require('./context');
 const { runFleet } = require('./fleet');
 const { ANNOUNCEMENT } = require('./report/format');
 const { isPictured, SPAN } = require('./report/picture');
@@ -27,15 +28,21 @@ const mustMeetTargets = (fault, client) => client === 'native' || fault.fleet ==
  * @param {Case} measured
  * @param {object} how
  * @param {number} [how.runs] by default, one run, or more if it misses only time targets
+ * @param {number} [how.downAfter] ms, instead of the fault's own value
  * @param {boolean} how.publish
  * @param {import('../../scripts/servers/server-config').TlsFiles} [how.tls] for the documented settings
  * @param {(line: string) => void} how.progress
  * @returns {Promise<Row[]>} one for each client
  */
-async function measure({ fault, settings, clients }, { runs, publish, tls, progress }) {
+async function measure({ fault, settings, clients }, { runs, downAfter, publish, tls, progress }) {
   const { id, title, against = ANNOUNCEMENT, targets } = fault;
   const common = {
-    deployment: { settings, tls: settings === 'documented' ? tls : undefined },
+    deployment: {
+      settings,
+      tls: settings === 'documented' ? tls : undefined,
+      ...(downAfter && { downAfter })
+    },
+    limit: LIMIT_MS + (downAfter ?? 0),
     brief: publish
   };
   const span = publish && isPictured(id, clients[0]) ? SPAN : undefined;

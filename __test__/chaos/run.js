@@ -12,6 +12,7 @@ const {
   staleReads,
   writeRate
 } = require('../../scripts/workload/oracle');
+const { checkLocks, readLocks } = require('./locks');
 const { checkSharedKeys, readSharedKeys } = require('./shared-keys');
 const { closeContext, createContext } = require('./context');
 
@@ -23,7 +24,7 @@ const { closeContext, createContext } = require('./context');
 const APPS = 3;
 const CONNECT_LIMIT_MS = 10_000;
 const WARM_UP_MS = 400;
-/** The load of each app but the first, which has that of the fault. */
+/** The load of each app but the first, which has that of the fault. If that has locks, all apps take them. */
 const PEER_LOAD = { writers: 2 };
 /** The load continues this long after the fault, to include late events such as +switch-master. */
 const TAIL_MS = 1_300;
@@ -53,7 +54,7 @@ async function startLoad({ workload, peers, peerRoutes, client, connection, depl
     await app.connect(client, i === 0 ? connection : peerRoutes.connection);
     // Commands that are issued before the first connection would count as a long write.
     await within(app.call('ping'), CONNECT_LIMIT_MS);
-    const own = i === 0 ? load : PEER_LOAD;
+    const own = i === 0 ? load : { ...PEER_LOAD, locks: load?.locks };
     await app.start(peers.length === 0 ? { ...own } : { ...own, app: i, prefix: `app${i}-` });
   });
   await Promise.all(starting);
@@ -136,7 +137,8 @@ async function evaluate(context, injected, span) {
   const demotion = context.promotions.demotionOf(context.deployment.master.port);
   const own = judge(ledger, final, toShared(context.faultAt));
   const shared = checkSharedKeys(ledger.entries, await readSharedKeys(final));
-  const lost = own.lost + shared.lost;
+  const locks = checkLocks(ledger.entries, await readLocks(final.node));
+  const lost = own.lost + shared.lost + locks.lost;
   const perSecond = ledgers.reduce((sum, each) => sum + writeRate(each), 0);
 
   if (context.client === 'native') ledger.events = await eventsOnceReported(workloads, lost);
@@ -153,7 +155,7 @@ async function evaluate(context, injected, span) {
     ...firstWrite(context, ledger, final, injected),
     promotionTook: promotionTook(context),
     replies: span && repliesPerSecond(ledger.entries, toShared(context.faultAt), span),
-    extras: { ...injected.extras, ...injected.extrasOf?.(ledger) },
+    extras: { ...injected.extras, ...injected.extrasOf?.(ledger), ...locks.extras },
     events: ledger.events
   };
 }

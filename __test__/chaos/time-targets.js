@@ -16,6 +16,7 @@ const NOISE_MS = 300;
 /** The names of the extras that faults measure for these targets. */
 const OBSERVER_WAIT = 'longest wait of the observer (ms)';
 const OTHERS_WRITE = 'longest write of others (ms)';
+const ANNOUNCEMENT_WAIT = 'time until +switch-master (ms)';
 
 /** @param {number} ms @param {string} event the fault's reference @returns {TimeTarget} */
 const writesWithin = (ms, event) => ({
@@ -43,6 +44,13 @@ const holdsForPromotion = (ms) => ({
   took: ({ longestStall }) => longestStall,
   limit: ({ promotionTook }) => Number(promotionTook) + ms
 });
+
+/** @type {TimeTarget} for a load in which some writes wait for the announcement */
+const followsAnnouncement = {
+  text: `no write takes ${LONG_SWITCH_MS} ms longer than the time from the fault to +switch-master`,
+  took: ({ longestStall }) => longestStall,
+  limit: ({ extras }) => (extras[ANNOUNCEMENT_WAIT] ?? Number.NaN) + LONG_SWITCH_MS
+};
 
 /**
  * @param {string} extra
@@ -72,6 +80,7 @@ const staleAtMost = (ms) => ({
 });
 
 module.exports = {
+  ANNOUNCEMENT_WAIT,
   FOLLOWS_PROMOTION,
   LONG_SWITCH_MS,
   OBSERVER_WAIT,
@@ -79,6 +88,7 @@ module.exports = {
   SWITCH_MS,
   beforeAnnouncement,
   exceedsByAtMost,
+  followsAnnouncement,
   holdsForPromotion,
   noWorseThanWaiting,
   staleAtMost,

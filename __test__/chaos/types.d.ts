@@ -48,6 +48,8 @@ export interface Load {
   interval?: number;
   /** The number of this app among several: it also writes the shared hash and the counters. */
   app?: number;
+  /** Also compete with the other apps for a new lock every 20 ms. */
+  locks?: boolean;
   /** Also have a connection that waits in BLPOP, and one that is subscribed. */
   waiting?: boolean;
 }

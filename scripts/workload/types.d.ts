@@ -1,7 +1,7 @@
 // What a process under load records. Shared by the chaos test and the demo.
 
 /** All kinds but `write` and `read` are looked for in Redis after the run. */
-export type Kind = 'rpush' | 'hset' | 'multi' | 'overwrite' | 'counter' | 'write' | 'read';
+export type Kind = 'rpush' | 'hset' | 'multi' | 'overwrite' | 'counter' | 'lock' | 'write' | 'read';
 
 /** One command of the load. Times are those of `sharedNow()`. */
 export interface Entry {
@@ -14,6 +14,8 @@ export interface Entry {
   code?: string;
   /** For a read: it showed less than had been acknowledged before it was issued. */
   stale?: boolean;
+  /** For a lock, whose id is its key, a space and a token: the reply said that this app has it. */
+  isGiven?: boolean;
 }
 
 /** An event that the client emitted. */

@@ -8,13 +8,21 @@ const path = require('node:path');
 const { ROOT } = require('../../../scripts/common/root');
 const { measuredVersion, writeSection } = require('../../../scripts/generate/published-figures');
 const { faultById } = require('../faults');
+const { idWithLocks } = require('../faults/with-locks');
+const { LOCKS_LOST } = require('../locks');
 const { median } = require('../summary');
 const { REDIS_PY } = require('../workload');
 const { picture } = require('./picture');
 
 /** @typedef {import('../types').Row} Row */
 /** @typedef {import('../types').Outcome} Outcome */
-/** @typedef {{of: (outcome: Outcome) => number, format: (value: number) => string, ownOnly?: boolean}} Column */
+/**
+ * @typedef {object} Column
+ * @property {(outcome: Outcome) => number} of
+ * @property {(value: number) => string} format
+ * @property {boolean} [ownOnly] only this package has the figure
+ * @property {boolean} [withLocks] the figure is from the row of the same fault and client with locks
+ */
 /**
  * @typedef {object} Results
  * @property {{flavour: string, version: string, tls: boolean}} server
@@ -43,12 +51,14 @@ function seconds(value) {
   return value < 0.01 ? '< 0.01 s' : `${value.toFixed(value < 10 ? 2 : 1)} s`;
 }
 
+/** @param {Outcome} outcome @returns {number} seconds */
+const longestWrite = ({ longestStall, unsettled }) =>
+  unsettled > 0 ? Infinity : Number(longestStall) / 1000;
+
 /** @type {Record<string, Column>} */
 const COLUMNS = {
-  'longest write': {
-    of: ({ longestStall, unsettled }) => (unsettled > 0 ? Infinity : Number(longestStall) / 1000),
-    format: seconds
-  },
+  'longest write': { of: longestWrite, format: seconds },
+  'longest write with locks': { of: longestWrite, format: seconds, withLocks: true },
   'seconds of writes lost': { of: ({ lostSeconds }) => lostSeconds, format: seconds },
   rejected: { of: ({ failed }) => Object.values(failed).reduce((sum, each) => sum + each, 0), format: count },
   duplicated: { of: ({ twice }) => twice, format: count },
@@ -57,6 +67,7 @@ const COLUMNS = {
   replayed: { of: ({ madeAgain }) => madeAgain, format: count, ownOnly: true },
   'out of order': { of: ({ outOfOrder }) => outOfOrder, format: count },
   'counter error': { of: ({ counterError }) => counterError, format: count },
+  'locks lost': { of: ({ extras }) => Number(extras[LOCKS_LOST]), format: count },
   'queue items lost': { of: ({ extras }) => Number(extras['items lost']), format: count }
 };
 const MAIN_COLUMNS = ['longest write', 'seconds of writes lost', 'rejected', 'duplicated'];
@@ -68,6 +79,8 @@ const FAULT_COLUMNS = [
   'out of order',
   'counter error'
 ];
+const README_COLUMNS = [MAIN_COLUMNS[0], 'longest write with locks', ...MAIN_COLUMNS.slice(1)];
+const LOCK_COLUMNS = [...MAIN_COLUMNS, 'locks lost'];
 const FLEET_COLUMNS = [...MAIN_COLUMNS, 'queue items lost'];
 
 /** @type {Record<string, string>} the README's names for its faults */
@@ -95,13 +108,16 @@ const isAlwaysZero = (rows, name) => rows.every((row) => ['0', '-'].includes(cel
 /**
  * @param {Row[]} rows
  * @param {string[]} columns their names
- * @param {{title?: (row: Row) => string, withHighest?: boolean}} [style]
+ * @param {object} [how]
+ * @param {(row: Row) => string} [how.title]
+ * @param {boolean} [how.withHighest]
+ * @param {Row[]} [how.lockRows] for a column with locks: the counterpart of each row
  */
-function table(rows, columns, { title = titleOf, withHighest = true } = {}) {
+function table(rows, columns, { title = titleOf, withHighest = true, lockRows = [] } = {}) {
   const lines = rows.map((row, i) => [
     i > 0 && title(row) === title(rows[i - 1]) ? '' : title(row),
     NAMES[row.client],
-    ...columns.map((name) => cell(row, COLUMNS[name], withHighest))
+    ...columns.map((name) => cell(COLUMNS[name].withLocks ? lockRows[i] : row, COLUMNS[name], withHighest))
   ]);
   const rule = ['---', '---', ...columns.map(() => '---:')];
   const text = [['fault', 'client', ...columns], rule, ...lines].map((cells) => `| ${cells.join(' | ')} |`);
@@ -155,6 +171,13 @@ function remarks({ failures, runs }, shown) {
     });
 }
 
+/** @param {Row} row @param {Results} results @returns {Row} the same fault and client, with locks */
+function counterpartWithLocks({ id, client }, { rows }) {
+  const found = rows.find((row) => row.id === idWithLocks(id) && row.client === client);
+  if (!found) throw new Error(`the README needs the fault ${idWithLocks(id)} with the client ${client}`);
+  return found;
+}
+
 /**
  * The README's text explains the other main columns, so only "duplicated" is left out if it is always 0.
  * @param {Results} results
@@ -162,11 +185,12 @@ function remarks({ failures, runs }, shown) {
  */
 function readmeSection(results) {
   const rows = results.rows.filter(({ id, client }) => id in README_FAULTS && client !== 'node-redis');
-  const columns = MAIN_COLUMNS.filter((name) => name !== 'duplicated' || !isAlwaysZero(rows, name));
+  const lockRows = rows.map((row) => counterpartWithLocks(row, results));
+  const columns = README_COLUMNS.filter((name) => name !== 'duplicated' || !isAlwaysZero(rows, name));
   return [
     describeCells(results.runs),
-    table(rows, columns, { title: ({ id }) => README_FAULTS[id], withHighest: false }),
-    ...remarks(results, rows)
+    table(rows, columns, { title: ({ id }) => README_FAULTS[id], withHighest: false, lockRows }),
+    ...remarks(results, [...rows, ...lockRows])
   ];
 }
 
@@ -175,7 +199,8 @@ function writePages(results) {
   const { rows } = results;
   const page = 'docs/failover/README.md';
   const fleet = rows.filter(({ id }) => faultById(id).fleet);
-  const faults = rows.filter((row) => !fleet.includes(row));
+  const locks = rows.filter(({ id }) => faultById(id).load?.locks);
+  const faults = rows.filter((row) => !fleet.includes(row) && !locks.includes(row));
   const splitVotes = rows.reduce((sum, row) => sum + row.splitVotes, 0);
   writeSection(page, 'chaos', [
     describeRun(results),
@@ -185,6 +210,7 @@ function writePages(results) {
       : []),
     ...remarks(results, faults)
   ]);
+  writeSection(page, 'locks', [...tableWithoutZeros(locks, LOCK_COLUMNS), ...remarks(results, locks)]);
   writeSection(page, 'fleet', [...tableWithoutZeros(fleet, FLEET_COLUMNS), ...remarks(results, fleet)]);
   writeSection('README.md', 'chaos', readmeSection(results));
   fs.writeFileSync(path.join(ROOT, 'docs/failover/failover.svg'), picture(rows));

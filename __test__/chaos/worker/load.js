@@ -11,6 +11,7 @@ const KEY_PERIOD_MS = 20;
 /** Each app reaches a shared key this much later than the app before it. */
 const APP_DELAY_MS = 700;
 const COUNTER_CALLS_PER_SECOND = 50;
+const LOCKS_PER_SECOND = 50;
 
 /** Open-loop load: each source issues a command at a fixed interval, whether or not earlier ones have a reply. */
 class LoadGenerator extends Ledger {
@@ -36,6 +37,7 @@ class LoadGenerator extends Ledger {
     readers = 0,
     hashers = 0,
     transactions = 0,
+    locks = false,
     interval = 10,
     app
   }) {
@@ -46,7 +48,8 @@ class LoadGenerator extends Ledger {
       openLoop(writers * perSecond, () => this.#push()),
       openLoop(readers * perSecond, () => this.#read()),
       openLoop(hashers * perSecond, (n) => this.#set(`h${n % hashers}`)),
-      openLoop(transactions * perSecond, () => this.#transact())
+      openLoop(transactions * perSecond, () => this.#transact()),
+      openLoop(locks ? LOCKS_PER_SECOND : 0, (n) => this.#lock(`lock:${n}`))
     ];
     if (app === undefined) return;
     this.#stoppers.push(
@@ -87,6 +90,14 @@ class LoadGenerator extends Ledger {
       ['hincrby', 'transactions', 'count', 1]
     ];
     await this.run('multi', id, () => this.client.transaction(commands));
+  }
+
+  /** @param {string} key all apps try the same keys */
+  async #lock(key) {
+    const token = `${this.prefix}l${this.serial++}`;
+    const take = () => this.client.call('set', key, token, 'NX');
+    const { entry, value } = await this.run('lock', `${key} ${token}`, take);
+    entry.isGiven = value === 'OK';
   }
 
   /**
