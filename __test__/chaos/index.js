@@ -22,7 +22,7 @@ const { measure, mustMeetTargets } = require('./measure');
 /** @type {Flags['clients']} */
 const MAIN = ['native', 'ioredis', 'ioredis-failover'];
 /**
- * The rows of docs/failover. Five runs of each have to stay near 35 minutes.
+ * The rows of docs/failover. Five runs of each have to stay near 25 minutes.
  * @type {Array<[id: string, clients: Flags['clients'], settings?: Case['settings']]>}
  */
 const PUBLISHED = [
