@@ -1,6 +1,6 @@
 'use strict';
 
-const { readArguments, readPattern, refuse } = require('../scripts/common/flags');
+const { readArguments, readPattern, readPositiveInteger, refuse } = require('../scripts/common/flags');
 const { MUSL_NODE_VERSION } = require('../scripts/cross/node');
 const { VERSIONS, latestOf } = require('../scripts/downloads/node-versions');
 const { CLIENTS } = require('./clients');
@@ -37,19 +37,6 @@ rewrites its tables (about ten minutes). Partial runs only print their results.
 Example ids: call-sentinel@200-60k, prompt@200-213k, write-sentinel-tls-incr@1,
 wait-near, get64@100, background, updateCallStatus@50, listCalls-rtt, memory-in-flight,
 loading, observers, growth-clients, extreme-clients.`;
-
-/**
- * @param {string} flag
- * @param {string | undefined} text
- * @param {number} otherwise
- */
-function positive(flag, text, otherwise) {
-  if (text === undefined) return otherwise;
-  const value = Number(text);
-  if (!Number.isInteger(value) || value < 1)
-    refuse(USAGE, `${flag} must be a positive integer, not "${text}"`);
-  return value;
-}
 
 /** @param {string} line such as 24 */
 function versionOf(line) {
@@ -92,8 +79,8 @@ function readFlags() {
     quick,
     only: values.only === undefined ? null : readPattern(USAGE, '--only', values.only),
     clients,
-    rounds: positive('--rounds', values.rounds, 3),
-    slice: positive('--slice', values.slice, quick ? 120 : 250),
+    rounds: readPositiveInteger(USAGE, '--rounds', values.rounds) ?? 3,
+    slice: readPositiveInteger(USAGE, '--slice', values.slice) ?? (quick ? 120 : 250),
     // Both C libraries get the same version, so that nothing else differs.
     node: alpine ? MUSL_NODE_VERSION : versionOf(values.node ?? NODE),
     alpine,

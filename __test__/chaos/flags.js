@@ -1,6 +1,6 @@
 'use strict';
 
-const { readArguments, readPattern, refuse } = require('../../scripts/common/flags');
+const { readArguments, readPattern, readPositiveInteger, refuse } = require('../../scripts/common/flags');
 const { DECIDING_RUNS } = require('./verdict');
 
 /** @typedef {import('./types').ClientName} ClientName */
@@ -64,15 +64,6 @@ function readList(flag, list, known) {
   return wanted;
 }
 
-/** @param {string} flag @param {string | undefined} text */
-function readPositiveInteger(flag, text) {
-  if (text === undefined) return undefined;
-  const value = Number(text);
-  if (!Number.isInteger(value) || value < 1)
-    refuse(USAGE, `${flag} must be a positive integer, not "${text}"`);
-  return value;
-}
-
 function readFlags() {
   const { values } = readArguments(USAGE, { options: OPTIONS });
   if (values.publish && (values.only || values.settings || values.clients || values.compare)) {
@@ -88,8 +79,8 @@ function readFlags() {
   return {
     publish: values.publish ?? false,
     only: readPattern(USAGE, '--only', values.only ?? '', 'i'),
-    runs: readPositiveInteger('--runs', values.runs) ?? defaultRuns,
-    downAfter: readPositiveInteger('--down-after', values['down-after']),
+    runs: readPositiveInteger(USAGE, '--runs', values.runs) ?? defaultRuns,
+    downAfter: readPositiveInteger(USAGE, '--down-after', values['down-after']),
     clients: values.compare ? CLIENTS : readList('--clients', values.clients ?? 'native', CLIENTS),
     settings: readList('--settings', values.settings ?? SETTINGS.join(), SETTINGS),
     server: values.server,

@@ -51,4 +51,19 @@ function readPattern(usage, flag, text, modifiers) {
   }
 }
 
-module.exports = { readArguments, readPattern, refuse };
+/**
+ * Parses the value of a flag as a positive integer, or ends the script with its usage.
+ * @param {string} usage
+ * @param {string} flag
+ * @param {string | undefined} text
+ * @returns {number | undefined} undefined if the flag was not given
+ */
+function readPositiveInteger(usage, flag, text) {
+  if (text === undefined) return undefined;
+  const value = Number(text);
+  if (!Number.isInteger(value) || value < 1)
+    refuse(usage, `${flag} must be a positive integer, not "${text}"`);
+  return value;
+}
+
+module.exports = { readArguments, readPattern, readPositiveInteger, refuse };
