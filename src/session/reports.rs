@@ -130,18 +130,11 @@ fn warn_of_loss(client: &Client, cause: &str, lost: u64) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::{Config, Endpoint};
-    use crate::tests::support::{lose_writes, loss_warnings, node};
-    use tokio::sync::mpsc::unbounded_channel;
-
-    fn unconnected() -> (Reports, Client) {
-        let config = Config::for_tests(Endpoint::Unix("unused".into()));
-        (Reports::default(), Client::new(&config, unbounded_channel().0))
-    }
+    use crate::tests::support::{lose_writes, loss_warnings, node, unconnected_client};
 
     #[test]
     fn the_first_connection_is_neither_a_restart_nor_a_change_of_the_master() {
-        let (mut reports, client) = unconnected();
+        let (mut reports, client) = (Reports::default(), unconnected_client());
         lose_writes(&client, 1);
         reports.attached(&node(0), &client);
         reports.warn_of_rest(&client);
@@ -150,7 +143,7 @@ mod tests {
 
     #[test]
     fn a_restart_is_reported_even_if_an_auxiliary_connection_has_noticed_it_first() {
-        let (mut reports, client) = unconnected();
+        let (mut reports, client) = (Reports::default(), unconnected_client());
         reports.attached(&node(0), &client);
         lose_writes(&client, 2);
         reports.begin(&client);
@@ -163,7 +156,7 @@ mod tests {
 
     #[test]
     fn the_warning_waits_for_that_of_an_abandoned_promotion_and_counts_only_the_rest() {
-        let (mut reports, client) = unconnected();
+        let (mut reports, client) = (Reports::default(), unconnected_client());
         reports.attached(&node(0), &client);
         lose_writes(&client, 3);
         reports.attached(&node(1), &client);

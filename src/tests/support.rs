@@ -156,10 +156,15 @@ pub fn seeds(count: u64) -> std::ops::Range<u64> {
     }
 }
 
+/// Returns a client that has no session, and therefore never connects.
+pub fn unconnected_client() -> Client {
+    let config = Config::for_tests(Endpoint::Unix("unused".into()));
+    Client::new(&config, unbounded_channel().0)
+}
+
 /// Makes `client` count this many more writes as possibly lost: an auxiliary connection closes with pending replays.
 pub fn lose_writes(client: &Client, count: usize) {
-    let config = Config::for_tests(Endpoint::Unix("unused".into()));
-    let auxiliary = Client::new(&config, unbounded_channel().0);
+    let auxiliary = unconnected_client();
     auxiliary.make_auxiliary_of(client);
     let incr = redis::cmd("incr").arg("n").get_packed_command();
     let flags = Flags::WRITE | Flags::REPLAY;

@@ -240,6 +240,11 @@ mod tests {
     use std::os::unix::net::UnixStream;
     use std::thread;
     use std::time::{Duration, Instant};
+    use tokio::sync::mpsc::UnboundedReceiver;
+
+    fn unconnected_driver() -> (Driver, UnboundedReceiver<Input>) {
+        prepare(Config::for_tests(Endpoint::Unix("unused".into())))
+    }
 
     /// Gives the driver a connection that is ready to be attached, and returns the server's end.
     async fn dialled(driver: &mut Driver, generation: Generation) -> UnixStream {
@@ -253,8 +258,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_write_during_a_replacement_goes_to_the_next_connection() {
-        let config = Config::for_tests(Endpoint::Unix("unused".into()));
-        let (mut driver, _inputs) = prepare(config);
+        let (mut driver, _inputs) = unconnected_driver();
         let _old = dialled(&mut driver, 1).await;
         driver.check_and_attach(1, String::new(), 0);
         let mut next = dialled(&mut driver, 2).await;
@@ -290,8 +294,7 @@ mod tests {
         let lost = "the master has changed: 1 acknowledged writes are possibly lost";
         // `dialled` leads to node 0, so a route that begins there is a detour.
         for (first, expected) in [(0, vec![]), (2, vec![lost])] {
-            let config = Config::for_tests(Endpoint::Unix("unused".into()));
-            let (mut driver, _inputs) = prepare(config);
+            let (mut driver, _inputs) = unconnected_driver();
             driver.reports.attached(&node(first), &driver.client);
             lose_writes(&driver.client, 1);
             driver.reports.attached(&node(1), &driver.client);
@@ -305,8 +308,7 @@ mod tests {
 
     #[tokio::test]
     async fn no_write_is_reported_as_lost_while_a_replacement_ends_a_detour() {
-        let config = Config::for_tests(Endpoint::Unix("unused".into()));
-        let (mut driver, _inputs) = prepare(config);
+        let (mut driver, _inputs) = unconnected_driver();
         let client = Arc::clone(&driver.client);
         // The machine gets its connection without a dial.
         driver.machine.handle(0, Input::Connect);
