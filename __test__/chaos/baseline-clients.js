@@ -12,7 +12,6 @@ const { Workload } = require('./workload');
 
 /** @type {Array<[import('./types').ClientName, Record<string, unknown>]>} */
 const WAITING = [
-  ['native', { followPromotion: 'announced' }],
   ['ioredis', {}],
   ['ioredis-failover', {}]
 ];

@@ -265,7 +265,6 @@ const TUNING = {
   JAMBONES_REDIS_COMMAND_DEADLINE: ['"30000"', 30_000, '30s'],
   JAMBONES_REDIS_ANSWER_DEADLINE: ['60000', 60_000, 'a minute'],
   JAMBONES_REDIS_RETRY: ['Never', 'never', 'sometimes'],
-  JAMBONES_REDIS_FOLLOW_PROMOTION: ['"announced"', 'announced', 'late'],
   JAMBONES_REDIS_HOLD_LIMIT: ['0', 0, '-1'],
   JAMBONES_REDIS_SLOW_COMMAND: ['250 # ms', 250, 'long'],
   JAMBONES_REDIS_HEARTBEAT_INTERVAL: ['1000 # ms', 1000, '1'],

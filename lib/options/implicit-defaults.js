@@ -22,7 +22,7 @@ const IMPLICIT_DEFAULTS = {
 const UNSET_RETRIES = false;
 
 /** Every `client.options` has these, and so has any copy of it, even through JSON. An application sets few of them. */
-const MARKS_OF_A_COPY = ['followPromotion', 'holdLimit', 'queueMaxBytes', 'reconnectDelayMax', 'waitTimeout'];
+const MARKS_OF_A_COPY = ['holdLimit', 'queueMaxBytes', 'reconnectDelayMax', 'waitTimeout'];
 
 /**
  * Tells the placeholder from a `false` that the application has set, which means no limit, as in ioredis.

@@ -308,7 +308,6 @@ mod tests {
             login: Arc::default(),
             tls: None,
             role: WantedRole::Master,
-            follows_early: true,
             learn: true,
         })));
         let [mut first, mut second, seeking] =

@@ -471,7 +471,6 @@ mod tests {
             login: Arc::default(),
             tls: None,
             role: WantedRole::Master,
-            follows_early: true,
             learn: false,
         }
     }

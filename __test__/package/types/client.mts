@@ -14,12 +14,12 @@ new Redis('/var/run/redis.sock');
 new Redis({
   sentinels: [{ host: 'a', port: 26379 }, { host: 'b' }],
   name: 'mymaster',
-  followPromotion: 'announced'
+  retry: 'never'
 });
 // @ts-expect-error no such option
 new Redis({ hots: 'localhost' });
-// @ts-expect-error neither `early` nor `announced`
-new Redis({ followPromotion: 'late' });
+// @ts-expect-error not one of the three values
+new Redis({ retry: 'sometimes' });
 // @ts-expect-error the key must be awaited
 new Redis({ tls: { key: Promise.resolve('key') } });
 // @ts-expect-error the key must be awaited
