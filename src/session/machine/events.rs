@@ -50,7 +50,7 @@ impl Machine {
             return self.drop_false_alarm();
         }
 
-        let before = self.provisional.as_ref().and_then(|it| it.instead_of.as_ref());
+        let before = self.unconfirmed.as_ref().and_then(|it| it.instead_of.as_ref());
         let is_current_failover = current.is_none_or(|node| node == from) || before == Some(from);
         if self.policy.wanted == WantedRole::Replica || !is_current_failover {
             // This announcement may belong to the previous failover.
@@ -59,7 +59,7 @@ impl Machine {
 
         self.note(now, Step::Announced, id);
         self.cancel_dials(|dial| dial.node != to);
-        self.provisional.take_if(|provisional| provisional.node == to);
+        self.unconfirmed.take_if(|unconfirmed| unconfirmed.node == to);
         self.announce(now, id, &to);
 
         if matches!(self.phase, Phase::Waiting { .. }) {

@@ -52,10 +52,10 @@ impl Trust {
     }
 
     /// A client that connects during a failover has no epoch yet. It takes that of the previous master, because only a
-    /// higher one confirms the promotion of `provisional`.
-    pub fn learn_epoch_before(&mut self, view: &View, provisional: &Address) {
+    /// higher one confirms the promotion of `promoted`.
+    pub fn learn_epoch_before(&mut self, view: &View, promoted: &Address) {
         if self.epoch == 0 {
-            self.epoch = view.epoch_of_others(provisional);
+            self.epoch = view.epoch_of_others(promoted);
         }
     }
 

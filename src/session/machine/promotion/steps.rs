@@ -59,7 +59,7 @@ impl Machine {
     pub fn on_selected_again(&mut self, now: Millis, id: SentinelId, node: &Address, step: Step) {
         if step == Step::Promoted {
             let leading = self.view.answer_of(id).and_then(|answer| answer.leading.as_ref());
-            if self.provisional.is_some()
+            if self.unconfirmed.is_some()
                 && leading == Some(&Leading::Coordinated)
                 && let Some(connection) = &mut self.connection
             {
@@ -73,8 +73,8 @@ impl Machine {
             return self.end_wait_for(node);
         }
 
-        let provisional = self.provisional.as_mut();
-        if let Some(it) = provisional.filter(|it| !self.view.is_same_sentinel(it.leader, id)) {
+        let unconfirmed = self.unconfirmed.as_mut();
+        if let Some(it) = unconfirmed.filter(|it| !self.view.is_same_sentinel(it.leader, id)) {
             (it.leader, it.since, it.is_expected) = (id, now, true);
             self.step(now, id).candidate = Some(node.clone());
         }
@@ -93,7 +93,7 @@ impl Machine {
         self.note_aborted(now, id);
 
         let leads = self.failover.as_ref().map(|failover| failover.leader);
-        let led = self.provisional.as_ref().map(|provisional| provisional.leader);
+        let led = self.unconfirmed.as_ref().map(|unconfirmed| unconfirmed.leader);
         if leads.or(led).is_some_and(|leader| !self.view.is_same_sentinel(leader, id)) {
             // Another failover has begun meanwhile.
             return;
@@ -120,7 +120,7 @@ impl Machine {
         if self.view.is_reachable_elsewhere(id) {
             return;
         }
-        if self.provisional.as_ref().is_some_and(|it| self.view.is_same_sentinel(it.leader, id)) {
+        if self.unconfirmed.as_ref().is_some_and(|it| self.view.is_same_sentinel(it.leader, id)) {
             self.let_majority_decide();
         }
         if self.is_led_by(id) {

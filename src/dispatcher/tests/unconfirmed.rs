@@ -6,9 +6,9 @@ use crate::dispatcher::{Directive, Flags, Gate};
 const PUBLISH: Flags = Flags::WRITE.union(Flags::NO_DATA).union(Flags::KEYLESS);
 
 /// A client that has connected to a promoted replica before its announcement.
-fn on_provisional_master() -> Harness {
+fn on_unconfirmed_master() -> Harness {
     let mut harness = Harness::following();
-    harness.client.direct(Directive::Gate(Gate::Provisional));
+    harness.client.direct(Directive::Gate(Gate::Unconfirmed));
     harness.connect(1, "other", &promoted(100));
     harness.client.direct(Directive::FailingOver(true));
     harness
@@ -19,7 +19,7 @@ fn writes_and_reads_wait_for_the_master_that_the_sentinels_confirm() {
     let requests = [("set k v", SET), ("incr n", INCR), ("get k", READ), ("watch k", Flags::WATCH)];
     for (command, flags) in requests {
         for is_abandoned in [false, true] {
-            let mut harness = on_provisional_master();
+            let mut harness = on_unconfirmed_master();
             harness.submit(&[(command, flags)]);
             assert_eq!(harness.sent(), "");
 
@@ -38,7 +38,7 @@ fn writes_and_reads_wait_for_the_master_that_the_sentinels_confirm() {
 fn a_message_waits_until_the_gate_has_been_open_for_200_ms() {
     let transaction = SET | Flags::TRANSACTION;
     for (command, flags) in [("publish c m", PUBLISH), ("multi; SPUBLISH c m; exec", transaction)] {
-        let mut harness = on_provisional_master();
+        let mut harness = on_unconfirmed_master();
         harness.advance(1);
         harness.submit(&[(command, flags)]);
         harness.client.direct(Directive::FailingOver(false));
@@ -57,7 +57,7 @@ fn a_message_waits_until_the_gate_has_been_open_for_200_ms() {
 fn a_subscription_and_a_ping_do_not_wait() {
     let ping = Flags::IDEMPOTENT | Flags::KEYLESS;
     for (command, flags) in [("subscribe c", Flags::SUBSCRIPTION), ("ping", ping)] {
-        let mut harness = on_provisional_master();
+        let mut harness = on_unconfirmed_master();
         harness.submit(&[(command, flags)]);
         assert_eq!(harness.sent(), command);
     }
@@ -65,7 +65,7 @@ fn a_subscription_and_a_ping_do_not_wait() {
 
 #[test]
 fn a_reader_of_new_stream_entries_does_not_wait() {
-    let mut harness = on_provisional_master();
+    let mut harness = on_unconfirmed_master();
     harness.submit(&[("xread block 0 streams s $", BLPOP | Flags::NO_DATA | Flags::LISTENS)]);
     assert!(harness.sent().contains("xread"));
 }
@@ -78,7 +78,7 @@ fn a_restored_subscription_passes_held_requests_unless_one_changes_the_connectio
         ("unsubscribe c", Flags::SUBSCRIPTION, ""),
         ("auth user secret", Flags::CHANGES_USER, ""),
     ] {
-        let mut harness = on_provisional_master();
+        let mut harness = on_unconfirmed_master();
         harness.submit(&[("publish c m", PUBLISH), (held, flags)]);
         harness.submit(&[("subscribe c", restored), ("psubscribe p", restored)]);
         assert_eq!(harness.sent(), sent);
@@ -90,7 +90,7 @@ fn a_read_with_a_short_timeout_does_not_wait() {
     for (command, flags, timeout, is_sent) in
         [("get k", READ, 3_999, true), ("get k", READ, 4_000, false), ("set k v", SET, 500, false)]
     {
-        let mut harness = on_provisional_master();
+        let mut harness = on_unconfirmed_master();
         harness.timeout = timeout;
         harness.submit(&[(command, flags)]);
         assert_eq!(harness.sent().starts_with(command), is_sent);
@@ -99,7 +99,7 @@ fn a_read_with_a_short_timeout_does_not_wait() {
 
 #[test]
 fn the_end_of_an_exit_sends_no_write_either() {
-    let mut harness = on_provisional_master();
+    let mut harness = on_unconfirmed_master();
     harness.submit(&[("set k v", SET)]);
     harness.client.direct(Directive::Ending);
     assert_eq!(harness.sent(), "");

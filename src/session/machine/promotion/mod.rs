@@ -8,11 +8,11 @@
 //! |---|---|
 //! | the master is back after an outage, but a Sentinel may still replace it | hold writes for a short time (`election.rs`) |
 //! | `+failover-state-select-slave`, or `+try-failover` if a Sentinel's round trip exceeds 50 ms | hold writes |
-//! | `+selected-slave` | poll that replica, at first every 5 ms, and use it once it is a master. Hold reads too, unless the leader's next step is late |
+//! | `+selected-slave` | poll that replica, at first every 5 ms, and connect to it once it is a master. Hold reads too, unless the leader's next step is late |
 //! | a Sentinel other than the leader reports the new master with a higher epoch | confirm the promotion |
 //! | the promotion is not confirmed within two seconds, the leader's process ends, or the promoted node ends or is silent | use the master that a majority of Sentinels reports, after checking it with `ROLE` |
 //! | the connection to the promoted node is lost before the confirmation | connect to the same node again |
-//! | another leader selects the same node | hold writes, because the second promotion closes the node's client connections again |
+//! | another leader selects the same node | wait for that leader's confirmation, because the second promotion closes the node's client connections again |
 //! | `+promoted-slave` in a coordinated failover | send nothing for up to a second, because the leader is about to close the connections |
 //! | `-failover-abort-*` from the leader | continue with the old master |
 //!
@@ -36,7 +36,7 @@ const MAX_UNCONFIRMED_MS: Millis = 3_000;
 const MIN_QUERY_INTERVAL_MS: Millis = 100;
 
 #[derive(Debug)]
-pub struct Provisional {
+pub struct Unconfirmed {
     leader: SentinelId,
     pub node: Address,
     /// The previous master.
@@ -50,22 +50,22 @@ pub struct Provisional {
 
 impl Machine {
     /// The promotion whose announcement is expected.
-    pub(super) fn expected(&self) -> Option<&Provisional> {
-        self.provisional.as_ref().filter(|provisional| provisional.is_expected)
+    pub(super) fn expected(&self) -> Option<&Unconfirmed> {
+        self.unconfirmed.as_ref().filter(|unconfirmed| unconfirmed.is_expected)
     }
 
     pub(super) fn is_confirmation_overdue(&self, now: Millis) -> bool {
         let limit = || self.timeout_with_rtt(MAX_UNCONFIRMED_MS);
-        self.provisional.as_ref().is_some_and(|provisional| now >= provisional.since + limit())
+        self.unconfirmed.as_ref().is_some_and(|unconfirmed| now >= unconfirmed.since + limit())
     }
 
-    /// Starts using the selected replica, which has reported the master role.
-    pub fn follow_early(&mut self, now: Millis, node: &Address) {
+    /// Starts waiting for the confirmation of the selected replica, which has reported the master role.
+    pub fn await_confirmation(&mut self, now: Millis, node: &Address) {
         self.abandon_unless(node);
 
         let lost = self.report.as_ref().and_then(|report| report.from.clone());
         let before = self.connection.as_ref().map(|connection| connection.node.clone()).or(lost);
-        self.provisional = Some(Provisional {
+        self.unconfirmed = Some(Unconfirmed {
             leader: self.failover.as_ref().map_or(0, |failover| failover.leader),
             node: node.clone(),
             instead_of: before,
@@ -78,43 +78,43 @@ impl Machine {
         self.actions.push(Action::AskSentinels);
     }
 
-    /// Abandons a provisional master if `node` replaces it.
+    /// Abandons an unconfirmed master if `node` replaces it.
     pub fn abandon_unless(&mut self, node: &Address) {
-        if self.provisional.take_if(|provisional| provisional.node != *node).is_some()
+        if self.unconfirmed.take_if(|unconfirmed| unconfirmed.node != *node).is_some()
             && let Some(report) = &mut self.report
         {
             report.aborted = true;
         }
     }
 
-    /// Reconnects to a provisional master without asking the Sentinels, which still report the old master.
-    pub fn follow_again(&mut self, now: Millis) {
-        let Some(provisional) = self.expected() else {
+    /// Reconnects to an unconfirmed master without asking the Sentinels, which still report the old master.
+    pub fn reconnect_to_unconfirmed(&mut self, now: Millis) {
+        let Some(unconfirmed) = self.expected() else {
             return;
         };
-        let (leader, node) = (provisional.leader, provisional.node.clone());
+        let (leader, node) = (unconfirmed.leader, unconfirmed.node.clone());
         if self.failover.as_ref().is_none_or(|failover| !failover.is_announced) {
             self.step(now, leader).candidate = Some(node.clone());
             self.dial(node, Purpose::Promote, None);
         }
     }
 
-    /// Stops expecting the confirmation of the provisional master. From now on the majority of Sentinels decides.
+    /// Stops expecting the confirmation of the promoted node. From now on the majority of Sentinels decides.
     pub fn let_majority_decide(&mut self) {
-        let Some(provisional) = &mut self.provisional else { return };
-        if std::mem::take(&mut provisional.is_expected) {
+        let Some(unconfirmed) = &mut self.unconfirmed else { return };
+        if std::mem::take(&mut unconfirmed.is_expected) {
             let what = "the Sentinels have to decide which server is the master".into();
             self.actions.push(Action::Cause(what));
             self.actions.push(Action::AskSentinels);
         }
     }
 
-    /// Handles a Sentinel that reports the current node. For a provisional master, the leader's own reply is not
+    /// Handles a Sentinel that reports the current node. For an unconfirmed master, the leader's own reply is not
     /// enough: if the leader dies before it has informed the others, they keep the old master. Another Sentinel with
     /// the higher epoch confirms the promotion.
     pub fn on_agreement(&mut self, now: Millis, id: SentinelId, answer: &Answer) {
-        if let Some(provisional) = &self.provisional {
-            let has_newer_epoch = !self.view.is_same_sentinel(id, provisional.leader)
+        if let Some(unconfirmed) = &self.unconfirmed {
+            let has_newer_epoch = !self.view.is_same_sentinel(id, unconfirmed.leader)
                 && self.trust.is_newer(answer.epoch);
             let agreed = answer.node.as_ref().is_some_and(|node| self.view.majority_reports(node));
             if !has_newer_epoch && !agreed {
@@ -125,9 +125,9 @@ impl Machine {
         self.confirm(now, id, answer.epoch);
     }
 
-    /// Confirms a provisional master, and completes the report.
+    /// Ends the wait for the confirmation, and completes the report.
     pub fn confirm(&mut self, now: Millis, id: SentinelId, epoch: Option<u64>) {
-        if self.provisional.take().is_some() {
+        if self.unconfirmed.take().is_some() {
             // Cancels connections to a node that other Sentinels reported before.
             self.cancel_dials(|dial| dial.voted_by.is_some());
         }
@@ -139,23 +139,23 @@ impl Machine {
         }
     }
 
-    pub fn check_provisional(&mut self, now: Millis) {
+    pub fn check_unconfirmed(&mut self, now: Millis) {
         let within = self.timeout_with_rtt(CONFIRMATION_TIMEOUT_MS);
         let silent =
             self.connection.as_ref().is_some_and(|connection| connection.silence.is_suspect());
-        let Some(provisional) = &mut self.provisional else { return };
+        let Some(unconfirmed) = &mut self.unconfirmed else { return };
 
-        if now >= provisional.ask_at {
-            provisional.ask_at =
-                now + poll_delay(now - provisional.since).max(MIN_QUERY_INTERVAL_MS);
+        if now >= unconfirmed.ask_at {
+            unconfirmed.ask_at =
+                now + poll_delay(now - unconfirmed.since).max(MIN_QUERY_INTERVAL_MS);
             self.actions.push(Action::AskSentinels);
         }
 
         // While the announcement is expected, replies with a lower epoch are ignored, so they could never confirm it.
         let answer =
-            self.view.answer_of(provisional.leader).filter(|it| !self.trust.is_older(it.epoch));
-        let is_seen = answer.is_some_and(|it| it.node.as_ref() == Some(&provisional.node));
-        if silent || (now >= provisional.since + within && !is_seen) {
+            self.view.answer_of(unconfirmed.leader).filter(|it| !self.trust.is_older(it.epoch));
+        let is_seen = answer.is_some_and(|it| it.node.as_ref() == Some(&unconfirmed.node));
+        if silent || (now >= unconfirmed.since + within && !is_seen) {
             self.let_majority_decide();
         }
     }
