@@ -1,6 +1,6 @@
 'use strict';
 
-// Runs clients that wait for +switch-master on the same deployment, as a baseline for the client under test.
+// Runs ioredis, with and without `failoverDetector`, on the same deployment, as a baseline for the client under test.
 
 const { finalState, readList } = require('../../scripts/workload/final-state');
 const { until } = require('../../scripts/workload/clock');
@@ -10,20 +10,17 @@ const { Workload } = require('./workload');
 
 /** @typedef {import('./types').FaultContext} FaultContext */
 
-/** @type {Array<[import('./types').ClientName, Record<string, unknown>]>} */
-const WAITING = [
-  ['ioredis', {}],
-  ['ioredis-failover', {}]
-];
+/** @type {import('./types').ClientName[]} */
+const CLIENTS = ['ioredis', 'ioredis-failover'];
 const START_LIMIT_MS = 10_000;
 const SETTLE_MS = 4_000;
 
 /** @param {FaultContext} context @returns {Promise<Workload[]>} writing, each to a list of its own */
-async function startWaiting({ connection }) {
-  const workloads = WAITING.map(() => new Workload());
-  for (const [index, [client, options]] of WAITING.entries()) {
-    await workloads[index].connect(client, { ...connection, options });
-    await workloads[index].start({ list: `waiting:${index}`, writers: 5 });
+async function startBaseline({ connection }) {
+  const workloads = CLIENTS.map(() => new Workload());
+  for (const [index, client] of CLIENTS.entries()) {
+    await workloads[index].connect(client, connection);
+    await workloads[index].start({ list: `baseline:${index}`, writers: 5 });
   }
   const writing = () => workloads.every(({ progress }) => progress.acknowledged > 0);
   if (!(await until(writing, START_LIMIT_MS))) throw new Error('a client beside this one writes nothing');
@@ -36,14 +33,14 @@ async function startWaiting({ connection }) {
  * @param {Workload[]} workloads
  * @returns {Promise<import('./types').Extras>}
  */
-async function stopWaiting({ deployment }, workloads) {
+async function stopBaseline({ deployment }, workloads) {
   try {
     // This waits for a master. A client that is stopped earlier would report only a part of its stall.
     const { node } = await finalState(deployment);
     const ledgers = await Promise.all(workloads.map((workload) => workload.stop(SETTLE_MS)));
     const outcomes = await Promise.all(
       ledgers.map(async (ledger, index) => {
-        const list = await readList(node, `waiting:${index}`);
+        const list = await readList(node, `baseline:${index}`);
         return judge(ledger, { list, state: {} }, 0);
       })
     );
@@ -60,4 +57,4 @@ async function stopWaiting({ deployment }, workloads) {
   }
 }
 
-module.exports = { startWaiting, stopWaiting };
+module.exports = { startBaseline, stopBaseline };

@@ -6,6 +6,7 @@ const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
 const { it } = require('node:test');
 const { LONG } = require('../support/long-tests');
+const { LOCKS_LOST } = require('./locks');
 
 /** @param {string} id @returns {Promise<import('./types').Summary>} */
 async function chaos(id) {
@@ -31,9 +32,10 @@ async function chaos(id) {
   return summary;
 }
 
-it('when a master with lagging replicas is killed, lost writes are reported and never replayed', async () => {
-  const { lost, unreported, outOfOrder, twice, unsettled } = await chaos('lag-kill');
+it('when a master with lagging replicas is killed, lost writes and locks are reported, and stay lost', async () => {
+  const { lost, unreported, outOfOrder, twice, unsettled, extras } = await chaos('lag-kill');
   assert.ok(lost > 0, 'the replicas did not lag');
+  assert.ok(extras[LOCKS_LOST] > 0, 'the apps took no locks');
   assert.deepEqual(
     { unreported, outOfOrder, twice, unsettled },
     { unreported: 0, outOfOrder: 0, twice: 0, unsettled: 0 }

@@ -33,7 +33,7 @@ A time target must hold in the median run, and any other target in every run.
   --json           print the results as JSON; progress goes to stderr
   --verbose        print the events that the clients emitted
   --publish        run the faults and clients of docs/failover on Node.js 24, and
-                   rewrite its tables and its picture (about 25 minutes)
+                   rewrite its tables and its picture (up to 25 minutes)
   --no-write       with --publish: print the results only`;
 
 const OPTIONS = /** @type {const} */ ({

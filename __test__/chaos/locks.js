@@ -4,7 +4,7 @@
 
 /** @import { Entry, Extras } from './types' */
 
-/** The names of the extras that a run with locks measures. */
+/** The names of the extras that a run with several apps measures. */
 const LOCKS_GIVEN = 'locks given';
 const LOCKS_LOST = 'locks lost';
 

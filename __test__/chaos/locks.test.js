@@ -4,9 +4,8 @@
 
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
-const { faultById } = require('./faults');
+const { writeRate } = require('../../scripts/workload/oracle');
 const { checkLocks } = require('./locks');
-const { missedTargets } = require('./verdict');
 
 const attempt = (token, isGiven) => ({ kind: 'lock', id: `lock:1 ${token}`, isGiven });
 
@@ -19,10 +18,7 @@ it('finds a lock that is missing, or that a second app was given', () => {
   assert.equal(checkLocks([attempt('a', true), attempt('b', true)], { 'lock:1': 'b' }).lost, 1);
 });
 
-it('a planned failover misses its target if a lock is lost, or if none was given', () => {
-  const targets = faultById('planned-locks').targets.filter(({ text }) => text.includes('locks'));
-  const missed = (...run) => missedTargets(targets, [checkLocks(...run)]).length;
-  assert.equal(missed([attempt('a', true)], { 'lock:1': 'a' }), 0);
-  assert.equal(missed([attempt('a', true)], {}), 1);
-  assert.equal(missed([attempt('a', false)], {}), 1);
+it('the rate of writes leaves out the refused attempts, because they cannot be lost', () => {
+  const entries = [{ kind: 'rpush' }, attempt('a', true), attempt('b', false), { kind: 'read' }];
+  assert.equal(writeRate({ entries: entries.map((entry) => ({ ...entry, issued: 0 })), stoppedAt: 1000 }), 2);
 });

@@ -18,9 +18,7 @@ const columnsOf = (text) => /^\| fault \| client \| (.+) \|$/m.exec(text)[1].spl
 function sectionWith(duplicates) {
   const outcome = { longestStall: 1000, unsettled: 0, lostSeconds: 0, failed: {} };
   const rows = [
-    { id: 'kill', client: 'native', outcomes: duplicates.map((twice) => ({ ...outcome, twice })) },
-    { id: 'kill-locks', client: 'ioredis', outcomes: [{ ...outcome, longestStall: 3000 }] },
-    { id: 'kill-locks', client: 'native', outcomes: [{ ...outcome, longestStall: 2000 }] }
+    { id: 'kill', client: 'native', outcomes: duplicates.map((twice) => ({ ...outcome, twice })) }
   ];
   return readmeSection({ rows, failures: [], runs: duplicates.length }).join('\n\n');
 }
@@ -35,17 +33,10 @@ it("the README's results name no column that their table lacks", () => {
 });
 
 it('new results keep the columns that the README explains, and mention duplicates only if a run had any', () => {
-  const explained = ['longest write', 'longest write with locks', 'seconds of writes lost', 'rejected'];
+  const explained = ['longest write', 'seconds of writes lost', 'rejected'];
   assert.deepEqual(columnsOf(sectionWith([0, 0, 0])), explained);
   assert.doesNotMatch(sectionWith([0, 0, 0]), /duplicated/);
   assert.deepEqual(columnsOf(sectionWith([0, 0, 1])), [...explained, 'duplicated']);
-});
-
-it('new results show the wait with locks beside that of the same client without them', () => {
-  assert.match(
-    sectionWith([0]),
-    /^\| the master is killed \| \*\*this package\*\* \| 1\.00 s \| 2\.00 s \|/m
-  );
 });
 
 it("the README's sentence about phone calls gives the master's cost, whether it is higher or lower", () => {

@@ -1,12 +1,12 @@
 'use strict';
 
 // A failover stalls because the leading Sentinel or the selected replica hangs. This client holds its writes for that
-// time and loses none. Clients that wait for +switch-master run next to it for comparison.
+// time and loses none. ioredis runs next to it for comparison.
 
 const { setTimeout: sleep } = require('node:timers/promises');
-const { startWaiting, stopWaiting } = require('../baseline-clients');
+const { startBaseline, stopBaseline } = require('../baseline-clients');
 const { SAFE, nothingFails } = require('../targets');
-const { LONG_SWITCH_MS, holdsForPromotion, noWorseThanWaiting } = require('../time-targets');
+const { LONG_SWITCH_MS, holdsForPromotion, noWorseThanIoredis } = require('../time-targets');
 const { announced, heard, oldMasterDemoted, portIn } = require('./steps');
 const { coordinated } = require('./planned');
 
@@ -28,7 +28,7 @@ const stalled = (id, title, who, duration, { failover = [], ...changes } = {}) =
   load: { writers: 5 },
   async inject(context) {
     const { deployment } = context;
-    const waiting = await startWaiting(context);
+    const baseline = await startBaseline(context);
     const selection = heard(context, '+selected-slave');
     await deployment.sentinels[0].cli('SENTINEL', 'FAILOVER', deployment.name, ...failover);
     const event = await selection;
@@ -42,7 +42,7 @@ const stalled = (id, title, who, duration, { failover = [], ...changes } = {}) =
     hung.resume();
     const reference = await announced(context);
     await oldMasterDemoted(context);
-    return { reference, extras: await stopWaiting(context, waiting) };
+    return { reference, extras: await stopBaseline(context, baseline) };
   },
   targets: [holdsForPromotion(LONG_SWITCH_MS), nothingFails, ...SAFE],
   ...changes
@@ -71,7 +71,7 @@ const coordinatedLag = stalled(
   {
     failover: ['COORDINATED'],
     unless: coordinated.unless,
-    targets: [noWorseThanWaiting, nothingFails, ...SAFE]
+    targets: [noWorseThanIoredis, nothingFails, ...SAFE]
   }
 );
 

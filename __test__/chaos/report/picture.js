@@ -123,7 +123,7 @@ function describeRuns(rows) {
   const runs = Math.min(...rows.map(({ outcomes }) => outcomes.length));
   const settings = rows[0].settings === 'documented' ? 'the documented settings' : "Redis' defaults";
   return [
-    `Three apps write without locks to a master with two replicas and three Sentinels, on ${settings} with down-after-milliseconds 1000.`,
+    `Three apps write to a master with two replicas and three Sentinels, on ${settings} with down-after-milliseconds 1000.`,
     `Each curve and bar shows ${runs === 1 ? 'one run' : `the median of ${runs} runs`}. ` +
       'After an outage, the waiting writes get their replies at once, and that peak is cut off.'
   ];

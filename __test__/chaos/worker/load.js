@@ -37,7 +37,6 @@ class LoadGenerator extends Ledger {
     readers = 0,
     hashers = 0,
     transactions = 0,
-    locks = false,
     interval = 10,
     app
   }) {
@@ -48,14 +47,14 @@ class LoadGenerator extends Ledger {
       openLoop(writers * perSecond, () => this.#push()),
       openLoop(readers * perSecond, () => this.#read()),
       openLoop(hashers * perSecond, (n) => this.#set(`h${n % hashers}`)),
-      openLoop(transactions * perSecond, () => this.#transact()),
-      openLoop(locks ? LOCKS_PER_SECOND : 0, (n) => this.#lock(`lock:${n}`))
+      openLoop(transactions * perSecond, () => this.#transact())
     ];
     if (app === undefined) return;
     this.#stoppers.push(
       openLoop(1000 / KEY_PERIOD_MS, () => this.#overwrite(app)),
       openLoop(COUNTER_CALLS_PER_SECOND, () => this.#count('incrKey')),
-      openLoop(COUNTER_CALLS_PER_SECOND, () => this.#count('decrKey'))
+      openLoop(COUNTER_CALLS_PER_SECOND, () => this.#count('decrKey')),
+      openLoop(LOCKS_PER_SECOND, (n) => this.#lock(`lock:${n}`))
     );
   }
 
