@@ -15,13 +15,6 @@ export interface TelemetryOptions {
   requireParentSpan?: boolean;
   /** If this is true, which is the default, `db.client.operation.duration` and other metrics are recorded. */
   metrics?: boolean;
-  /**
-   * Pass `false`, so that spans and metrics follow OpenTelemetry's conventions. The other values are for
-   * dashboards that select nodes by `server.address`. With `true`, `server.address` and `server.port` name
-   * the connected node instead of the configured address, and `db.system.name` is `redis` even for Valkey.
-   * Without this option, that applies to the metrics, but not to the spans.
-   */
-  formerAttributes?: boolean;
 }
 
 /**
