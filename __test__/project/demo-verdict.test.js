@@ -19,7 +19,7 @@ function resultsOf(replicated, written, { isPlanned = false, rejected } = {}) {
   }));
   const ledger = { name: 'sbc', entries, events: [], stoppedAt: toShared(2000) };
   const promotion = { notBefore: 1490, at: 1500, length: replicated.length };
-  const fault = { faultAt: toShared(1000), oldUntil: toShared(2000), promotion, isPlanned };
+  const fault = { faultAt: toShared(1000), promotion, isPlanned };
   return account([ledger], [...replicated, ...written], fault);
 }
 

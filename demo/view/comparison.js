@@ -1,6 +1,7 @@
 'use strict';
 
-const { clientName, duration, number, painterFor, table, unreplicatedNote } = require('./format');
+const { coloursFor } = require('../../cli/terminal/colours');
+const { clientName, duration, number, table, unreplicatedNote } = require('./format');
 const { cellsOf } = require('./frame');
 
 /** @typedef {import('../run').Outcome} Outcome */
@@ -36,7 +37,7 @@ function resumed({ accounting: { apps } }) {
  * @param {NodeJS.WriteStream} stream
  */
 function comparison(outcomes, stream) {
-  const paint = painterFor(stream);
+  const paint = coloursFor(stream);
   /** @type {[string, (outcome: Outcome) => string][]} */
   const questions = [
     ['all apps write again after', resumed],
@@ -51,7 +52,7 @@ function comparison(outcomes, stream) {
   const notes = outcomes.flatMap(({ client, accounting: { lostUnreplicated } }) =>
     lostUnreplicated > 0 ? ['', `Lost with ${clientName(client)}:`, unreplicatedNote(lostUnreplicated)] : []
   );
-  stream.write(['', paint('dim', head), paint('bold', first), ...rest, ...notes, ''].join('\n'));
+  stream.write(['', paint.dim(head), paint.bold(first), ...rest, ...notes, ''].join('\n'));
 }
 
 module.exports = { comparison, heading, secondLine };

@@ -32,13 +32,4 @@ const table = (rows, widths) =>
 const unreplicatedNote = (count) =>
   `The failed master acknowledged ${number(count)} ${count === 1 ? 'write' : 'writes'} before its replicas had a copy.`;
 
-const CODES = { bold: 1, dim: 2, red: 31, green: 32 };
-
-/**
- * @param {NodeJS.WriteStream} stream
- * @returns {(style: keyof typeof CODES, text: string) => string}
- */
-const painterFor = (stream) => (style, text) =>
-  stream.isTTY && !process.env.NO_COLOR ? `\u001b[${CODES[style]}m${text}\u001b[0m` : text;
-
-module.exports = { clientName, duration, milliseconds, number, painterFor, table, title, unreplicatedNote };
+module.exports = { clientName, duration, milliseconds, number, table, title, unreplicatedNote };

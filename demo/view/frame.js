@@ -26,7 +26,7 @@ const stepLine = ({ ms, text }) => `${String(ms).padStart(7)}  ${escapeControlCh
 
 /**
  * @param {Picture} picture
- * @param {ReturnType<typeof import('./format').painterFor>} paint
+ * @param {import('../../cli/terminal/colours').Colours} paint
  * @returns {string[]}
  */
 function frame({ client, elapsed, seconds, master, state, apps, steps }, paint) {
@@ -34,15 +34,15 @@ function frame({ client, elapsed, seconds, master, state, apps, steps }, paint) 
   const [head, ...body] = table(rows, WIDTHS);
   const progress = `${Math.min(elapsed, seconds).toFixed(0)} of ${seconds} s`;
   const lines = [
-    `${paint('bold', `jambonz on ${clientName(client)}`)}   ${progress}`,
-    `master ${paint('bold', escapeControlChars(master))}   ${escapeControlChars(state)}`,
+    `${paint.bold(`jambonz on ${clientName(client)}`)}   ${progress}`,
+    `master ${paint.bold(escapeControlChars(master))}   ${escapeControlChars(state)}`,
     '',
-    paint('dim', head),
+    paint.dim(head),
     ...body
   ];
   if (steps.length === 0) return lines;
-  const story = steps.map((step) => paint(STYLES[step.source], stepLine(step)));
-  return [...lines, '', paint('dim', '     ms  since the fault'), ...story];
+  const story = steps.map((step) => paint[STYLES[step.source]](stepLine(step)));
+  return [...lines, '', paint.dim('     ms  since the fault'), ...story];
 }
 
 /** @param {Picture} picture */

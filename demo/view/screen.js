@@ -1,6 +1,6 @@
 'use strict';
 
-const { painterFor } = require('./format');
+const { coloursFor } = require('../../cli/terminal/colours');
 const { frame, plainLine, stepLine } = require('./frame');
 
 const REDRAW_MS = 200;
@@ -52,7 +52,7 @@ class Screen {
   #draw() {
     // What scrolled out of the window cannot be drawn over.
     const rows = (this.stream.rows || DEFAULT_ROWS) - 1;
-    const lines = frame(this.picture(), painterFor(this.stream)).slice(0, rows);
+    const lines = frame(this.picture(), coloursFor(this.stream)).slice(0, rows);
     const up = this.drawn ? `\u001b[${this.drawn}A\r` : '';
     const text = lines.map((line) => `${line}${TO_END_OF_LINE}\n`).join('');
     this.stream.write(up + text + TO_END_OF_SCREEN);

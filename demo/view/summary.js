@@ -1,8 +1,9 @@
 'use strict';
 
+const { coloursFor } = require('../../cli/terminal/colours');
 const { paragraph } = require('../../cli/terminal/text');
 const { escapeControlChars } = require('../../lib/escape-control-chars');
-const { clientName, duration, number, painterFor, table, title, unreplicatedNote } = require('./format');
+const { clientName, duration, number, table, title, unreplicatedNote } = require('./format');
 
 /** @typedef {import('../run').Outcome} Outcome */
 
@@ -76,20 +77,20 @@ function verdict({ ok, client, fault, reads, accounting: { acknowledged, lost, t
  * @param {NodeJS.WriteStream} stream
  */
 function summary(outcome, stream) {
-  const paint = painterFor(stream);
+  const paint = coloursFor(stream);
   const [head, ...body] = table([HEAD, ...rowsOf(outcome)], WIDTHS);
   const lines = [
     '',
-    paint('bold', `Writes, checked against ${escapeControlChars(outcome.failover.masterAfter)}`),
+    paint.bold(`Writes, checked against ${escapeControlChars(outcome.failover.masterAfter)}`),
     '',
-    paint('dim', head),
+    paint.dim(head),
     ...body,
     '',
     ...notes(outcome).map((note) => paragraph(note)),
     '',
-    ...LEGEND.map((line) => paint('dim', line)),
+    ...LEGEND.map((line) => paint.dim(line)),
     '',
-    paint(outcome.ok ? 'green' : 'red', paragraph(verdict(outcome))),
+    paint[outcome.ok ? 'green' : 'red'](paragraph(verdict(outcome))),
     ''
   ];
   stream.write(lines.join('\n'));
