@@ -7,10 +7,10 @@ const { aboutEach, advisory } = require('./finding');
 /** @import { Facts, NodeFacts } from '../facts/types' */
 
 /** @param {NodeFacts} node */
-function exemptsScripts({ version = '' }) {
-  const [major, minor, patch] = version.split('.').map((part) => Number.parseInt(part, 10));
-  if (major !== 6) return major < 6;
-  return minor === 0 ? patch < 17 : minor <= 2 && patch < 7;
+function exemptsScripts({ version }) {
+  if (!version) return false;
+  const firstCorrect = version.startsWith('6.0.') ? '6.0.17' : '6.2.7';
+  return version.localeCompare(firstCorrect, 'en', { numeric: true }) < 0;
 }
 
 /** @param {NodeFacts} node */

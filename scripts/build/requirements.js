@@ -30,10 +30,8 @@ function missingRust() {
   const [, oldest] =
     /^rust-version = "(.+)"/m.exec(fs.readFileSync(path.join(ROOT, 'Cargo.toml'), 'utf8')) ?? [];
   const found = versionOf('cargo');
-  const [, major, minor] = /(\d+)\.(\d+)/.exec(found ?? '') ?? [];
-  const [wantedMajor, wantedMinor] = String(oldest).split('.').map(Number);
-  if (Number(major) > wantedMajor || (Number(major) === wantedMajor && Number(minor) >= wantedMinor))
-    return undefined;
+  const [version = ''] = /\d+\.\d+\.\d+/.exec(found ?? '') ?? [];
+  if (version.localeCompare(oldest, 'en', { numeric: true }) >= 0) return undefined;
   const state = found ? `this is ${found}` : '`cargo --version` does not run';
   return `Rust ${oldest} or newer (${state}): https://rustup.rs, then open a new shell`;
 }

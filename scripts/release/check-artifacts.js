@@ -56,10 +56,7 @@ function checkPanics(binary) {
 }
 
 /** @param {string} a @param {string} b two versions @returns {number} as a sort wants it */
-function compareVersions(a, b) {
-  const [left, right] = [a, b].map((version) => version.split('.').map(Number));
-  return left.map((part, i) => part - (right[i] ?? 0)).find((difference) => difference !== 0) ?? 0;
-}
+const compareVersions = (a, b) => a.localeCompare(b, 'en', { numeric: true });
 
 /**
  * @param {string} file
