@@ -228,6 +228,15 @@ describe('the statistics of a client', () => {
     assert.match(contentType, /^text\/plain; version=0\.0\.4/);
   });
 
+  it('are exported for a subclass that has its own stats()', () => {
+    class Subclass extends Redis {
+      stats() {
+        return 'of the application';
+      }
+    }
+    assert.match(metricsText([new Subclass({ lazyConnect: true })]), /ready\{client="\d+"\} 0/);
+  });
+
   it('are exported for all open clients by default', async () => {
     const other = new Redis({ host: redis.host, port: redis.port, lazyConnect: true });
     const numbers = (text) =>

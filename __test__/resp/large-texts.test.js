@@ -56,14 +56,6 @@ async function app(Redis, options, { objects = 300_000, count = 10, keeps = fals
   await client.quit();
 }
 
-/** Hides the function that the addon of 0.8.100 lacks. */
-const OLDER_ADDON = `
-  const { dlopen } = process;
-  process.dlopen = (addon, ...rest) => {
-    dlopen(addon, ...rest);
-    addon.exports = Object.create(addon.exports, { setCopiesLargeTexts: { value: undefined } });
-  };`;
-
 describe('large texts', () => {
   let server;
   withClient((own) => {
@@ -80,8 +72,7 @@ describe('large texts', () => {
     ['outside the heap', 'if many arrive at once', { count: 30 }],
     ['outside the heap', 'if the runtime has no statistics', { prelude: statistics('throw new Error()') }],
     ['outside the heap', "if the runtime lacks V8's spaces", { prelude: statistics('return []') }],
-    ['outside the heap', 'on Bun, whose slow statistics are not read', { prelude: bun, objects: 0 }],
-    ['outside the heap', 'if the process still has the addon from before an update', { prelude: OLDER_ADDON }]
+    ['outside the heap', 'on Bun, whose slow statistics are not read', { prelude: bun, objects: 0 }]
   ]) {
     it(`are ${place} ${situation}`, async () => {
       const script = `${prelude} (${app})(Redis, options, ${JSON.stringify(load)});`;

@@ -1,20 +1,9 @@
 'use strict';
 
-const { isIP, isIPv6 } = require('node:net');
+const { isIP } = require('node:net');
+const { fromText, toText } = require('../../lib/address');
 
 /** @typedef {import('./types').Address} Address */
-
-/** @param {{host: string, port: number | string}} address */
-const toText = ({ host, port }) => (isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`);
-
-/**
- * @param {string} text `host:port`, IPv6 in brackets
- * @returns {Address}
- */
-function fromText(text) {
-  const at = text.lastIndexOf(':');
-  return { host: text.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(text.slice(at + 1)) };
-}
 
 /**
  * @param {Address} address as a Sentinel reports it

@@ -1,5 +1,6 @@
 'use strict';
 
+const { toText } = require('../address');
 const { keyPositions } = require('../commands/key-positions');
 const { ReplyError } = require('../errors');
 const { commandName, errorCode } = require('./bounded-names');
@@ -78,7 +79,6 @@ class ClientMetrics {
   #node;
 
   /**
-   * The metrics functions of other versions of the package read the public counters, too.
    * @param {object} client
    * @param {import('../types').Options} client.options
    * @param {Pick<import('../client/events').ClientEvents, 'warn'>} client.events
@@ -128,11 +128,6 @@ class ClientMetrics {
     failovers.last = failoverTime(report) / 1000;
     failovers.seconds += failovers.last;
     failovers.longest = Math.max(failovers.longest, failovers.last);
-  }
-
-  /** The `metricsText()` of earlier versions reads `readPauses` and `readPausedMs` from this property. */
-  get closedPauses() {
-    return this.#otherTotals;
   }
 
   /** @param {Totals[]} current the counters of the client's current connections */
@@ -246,12 +241,6 @@ function failoverTime({ moments }) {
 }
 
 /**
- * @param {{host: string, port?: number}} address
- * @returns {string}
- */
-const withPort = ({ host, port }) => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`);
-
-/**
  * Returns OpenTelemetry attributes. `server.*` is the configured address, which a failover does not change,
  * and `network.peer.*` is the node in use. The Sentinels are sorted, so that their order does not create
  * separate series.
@@ -262,7 +251,7 @@ const withPort = ({ host, port }) => (host.includes(':') ? `[${host}]:${port}` :
  */
 function targetOf({ host, name, path, port, sentinels }, node, product = 'redis') {
   const [peer, peerPort] = splitNode(node);
-  const group = sentinels && `${sentinels.map(withPort).sort().join(',')}/${name}`;
+  const group = sentinels && `${sentinels.map(toText).sort().join(',')}/${name}`;
   return {
     'db.system.name': product,
     'server.address': group ?? path ?? host,
