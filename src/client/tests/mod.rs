@@ -1,5 +1,7 @@
 //! Tests of a client over real sockets.
 
+#[cfg(debug_assertions)]
+mod lock_order;
 mod schedules;
 
 impl super::Client {

@@ -1,6 +1,10 @@
 //! Locks and atomics that the JavaScript thread and the runtime share. The re-exported types come from the standard
 //! library or, in `npm run deep-checks`, from loom, which tries every order in which two threads may use them.
 
+mod ordered;
+
+pub use ordered::{OrderedGuard, OrderedMutex, rank};
+
 #[cfg(loom_model)]
 pub use loom::sync::atomic::{AtomicUsize, Ordering};
 #[cfg(loom_model)]
