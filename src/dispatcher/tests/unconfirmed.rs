@@ -54,6 +54,17 @@ fn a_message_waits_until_the_gate_has_been_open_for_200_ms() {
 }
 
 #[test]
+fn a_message_does_not_wait_for_subscribers_if_its_timeout_would_run_out() {
+    for (timeout, is_sent) in [(300, true), (1_000, false)] {
+        let mut harness = Harness::standalone();
+        harness.timeout = timeout;
+        harness.client.direct(Directive::HoldMessages);
+        harness.submit(&[("publish c m", PUBLISH | Flags::USER_TIMEOUT)]);
+        assert_eq!(harness.sent() == "publish c m", is_sent);
+    }
+}
+
+#[test]
 fn a_subscription_and_a_ping_do_not_wait() {
     let ping = Flags::IDEMPOTENT | Flags::KEYLESS;
     for (command, flags) in [("subscribe c", Flags::SUBSCRIPTION), ("ping", ping)] {

@@ -17,7 +17,7 @@ pub struct Health {
 impl Machine {
     pub fn health(&self) -> Health {
         let state = match (&self.phase, &self.connection) {
-            _ if self.failover.is_some() => "failover",
+            _ if self.failover.is_some() || self.unconfirmed.is_some() => "failover",
             (_, Some(_)) if self.gate == Gate::Replaced => "failover",
             (_, Some(connection)) if connection.silence.is_suspect() => "suspect",
             (Phase::Serving, _) => "ready",

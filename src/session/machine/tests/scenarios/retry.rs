@@ -109,3 +109,22 @@ fn the_application_may_end_a_wait() {
         assert!(harness.dialled(1).is_some());
     }
 }
+
+#[test]
+fn messages_wait_after_an_interruption_but_not_on_each_of_many_short_connections() {
+    let holds_messages = |harness: &mut Harness| {
+        harness.done.retain(|action| matches!(action, Action::Dial { .. }));
+        let generation = harness.finds(1, Role::Master);
+        let holds = harness.did(|action| matches!(action, Action::HoldMessages));
+        harness.input(Input::ConnectionClosed(generation, "reset".into()));
+        holds
+    };
+
+    let mut harness = Harness::connecting(OWN);
+    assert!(!holds_messages(&mut harness), "the first connection");
+    assert!(!holds_messages(&mut harness), "an immediate reconnection");
+    for expected in [true, true, false, false] {
+        harness.wait(200);
+        assert_eq!(holds_messages(&mut harness), expected);
+    }
+}
