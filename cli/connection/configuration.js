@@ -14,6 +14,8 @@ const { TUNING } = require('../../lib/options/environment/tuning');
 const { VARIABLES, unknownVariables } = require('../../lib/helpers/diagnostics/variables');
 const { toText } = require('../shared/address');
 
+/** @import { AppOptions } from './types' */
+
 /** @typedef {Record<string, string | undefined>} Environment */
 
 const MASK = '********';
@@ -90,7 +92,7 @@ function unusedVariables(env, mode) {
 
 /**
  * @param {Environment} env
- * @returns {any} options that the client constructor accepts
+ * @returns {AppOptions} options that the client constructor accepts
  */
 function usableOptions(env) {
   const options = optionsFromEnvironment(env);
@@ -119,7 +121,7 @@ function serversIn(given) {
 /**
  * Reads the environment as an app does. The options contain secrets, and the facts do not.
  * @param {Environment} given
- * @returns {{facts: import('./types').ConfigurationFacts, options: any}} `options` is undefined if an app would
+ * @returns {{facts: import('./types').ConfigurationFacts, options?: AppOptions}} `options` is undefined if an app would
  *   not start
  */
 function readConfiguration(given) {

@@ -1,9 +1,11 @@
 'use strict';
 
-const { Redis } = require('../../lib/client/redis');
 const { ConnectionError } = require('../../lib/errors');
 const { toText, translated } = require('../shared/address');
+const { createClient } = require('./create-client');
 const { connectionOwners, sourceAddressFor } = require('./local-sockets');
+
+/** @import { AppOptions, Client } from './types' */
 
 /** Long enough for DNS, TCP, TLS and AUTH with a round trip of 300 ms. */
 const TIMEOUT_MS = 3000;
@@ -13,7 +15,7 @@ const MAX_PING_TIME_MS = 300;
 
 /**
  * The options with which an app connects to data nodes.
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  */
 const nodeAccess = ({ username, password, tls, natMap, family }) => ({
   username,
@@ -25,20 +27,20 @@ const nodeAccess = ({ username, password, tls, natMap, family }) => ({
 
 /**
  * The options with which an app connects to Sentinels.
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  */
 const sentinelAccess = ({ sentinelUsername, sentinelPassword, sentinelTLS, natMap, family }) =>
   nodeAccess({ username: sentinelUsername, password: sentinelPassword, tls: sentinelTLS, natMap, family });
 
 /**
  * Like `connect()`, but rejects instead of waiting for Sentinels, or while the node loads its dataset.
- * @param {any} client
+ * @param {Client} client
  */
 const connectNow = (client) =>
   new Promise((resolve, reject) => {
     /** @type {Error | undefined} */
     let lastError;
-    client.on('warning', (/** @type {any} */ { code, message }) => {
+    client.on('warning', ({ code, message }) => {
       if (code === 'REDIS_NODE_LOADING') reject(new ConnectionError(message, 'ERR_REDIS_HANDSHAKE'));
     });
     client.on('error', (/** @type {Error} */ error) => {
@@ -50,15 +52,15 @@ const connectNow = (client) =>
 
 /**
  * Connects to a node or a Sentinel, without following a failover.
- * @param {Record<string, any>} options of `Redis`
- * @returns {Promise<{client?: any, reach: import('./types').Reach}>}
+ * @param {AppOptions & import('../shared/types').Address} options
+ * @returns {Promise<{client?: Client, reach: import('./types').Reach}>}
  */
 async function dial(options) {
   const start = performance.now();
   let client;
   try {
     // The constructor throws if a Sentinel has reported an invalid address.
-    client = new Redis({
+    client = createClient({
       // Reconnecting would hide the problems that doctor looks for.
       reconnectDelay: 60_000,
       reconnectDelayMax: 60_000,
@@ -110,7 +112,7 @@ async function diagnose(server, { message = '', failedStep, tlsFault }) {
 
 /**
  * Measures the shortest of several round trips, because this machine may be busy.
- * @param {any} client
+ * @param {Client} client
  * @returns {Promise<number>}
  */
 async function roundTrip(client) {
@@ -129,14 +131,14 @@ async function roundTrip(client) {
 
 /**
  * Sends a command that the ACL may deny, or that an old server may not support.
- * @param {any} client
+ * @param {Client} client
  * @param {string[]} denied receives the name of the command if the ACL denies it
  * @param {string[]} command
  * @returns {Promise<any>} the reply, or undefined after any error
  */
 async function ask(client, denied, ...command) {
   try {
-    return await client.call(...command);
+    return await client.call(command[0], ...command.slice(1));
   } catch (error) {
     if (/** @type {any} */ (error).code === 'NOPERM')
       denied.push(command.slice(0, 2).join(' ').toUpperCase());

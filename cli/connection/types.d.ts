@@ -1,7 +1,30 @@
-// The settings of an app, and the result of connecting with them. They appear in `--json`, so they hold no secrets.
+// The settings of an app, and the result of connecting with them. The facts appear in `--json`, so they hold no secrets.
 
+import type { Password, Redis, RedisOptions, TlsOptions } from '../../index.js';
 import type { FailureCause } from '../../lib/types';
 import type { Address } from '../shared/types';
+
+/** A client, with the types that the package publishes. */
+export type Client = Redis;
+
+/** How to log in to a node or a Sentinel. */
+export interface Access {
+  username?: string;
+  password?: Password;
+  tls?: TlsOptions;
+  natMap?: Record<string, Address>;
+  family?: number;
+}
+
+/** The client options that the variables of an app give. They contain secrets. */
+export interface AppOptions
+  extends Omit<RedisOptions, keyof Access | 'port' | 'sentinels' | 'sentinelPassword' | 'sentinelTLS'>,
+    Access {
+  sentinels?: Address[];
+  sentinelTLS?: TlsOptions;
+  sentinelPassword?: Password;
+  port?: number;
+}
 
 /** The result of connecting with the app's credentials. */
 export interface Reach extends FailureCause {

@@ -7,6 +7,7 @@ const { isBackup, parseFields, parseInfo, toObject } = require('../connection/re
 const { dial } = require('../connection/dial');
 const { PAGE, USERS } = require('../facts/migration-progress');
 
+/** @import { AppOptions, Client } from '../connection/types' */
 /** @typedef {import('../shared/types').Address} Address */
 /**
  * The standalone Redis that a deployment replaces.
@@ -23,11 +24,11 @@ const { PAGE, USERS } = require('../facts/migration-progress');
 /** With other values, the new master would reject, evict or lose data that the old one keeps. */
 const COPIED_SETTINGS = ['maxmemory', 'maxmemory-policy', 'databases', 'appendonly'];
 
-/** @returns {any} the options of an app that has the variables for a standalone Redis */
+/** @returns {AppOptions & Address} the options of an app that has the variables for a standalone Redis */
 function oldOptions() {
   const { facts, options } = readConfiguration({ ...process.env, JAMBONES_REDIS_SENTINELS: '' });
   if (!options) throw new CommandLineError(facts.problems.map(({ message }) => message));
-  return options;
+  return /** @type {AppOptions & Address} */ (options);
 }
 
 /**
@@ -39,7 +40,7 @@ const unsuitable = (address, reason) =>
 
 /**
  * @param {Address} address
- * @returns {Promise<any>} a client that has logged in with the apps' old credentials
+ * @returns {Promise<Client>} a client that has logged in with the apps' old credentials
  */
 async function connectToOld({ host, port }) {
   const { username, password, tls } = oldOptions();
@@ -51,7 +52,7 @@ async function connectToOld({ host, port }) {
 }
 
 /**
- * @param {any} client
+ * @param {Client} client
  * @returns {Promise<Pick<Old, 'settings' | 'modules'>>}
  */
 async function settingsOf(client) {
@@ -84,7 +85,7 @@ function hasReplicas(info) {
 }
 
 /**
- * @param {any} client
+ * @param {Client} client
  * @param {string} [memory]
  * @returns {Promise<Omit<Old, keyof Address>>}
  */

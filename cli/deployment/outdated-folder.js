@@ -32,6 +32,7 @@ async function compareWith(deployment, server) {
   if (!instance) return rejectsLogin ? { host, hasSamePasswords: false, rejectsLogin } : { host };
 
   // The old passwords still work during a rotation, but the nodes already use the new ones with each other.
+  /** @type {string[]} */
   const [, inUse] = await instance.client.call('config', 'get', 'masterauth');
   const own = folder.setting('redis', 'masterauth');
   const hasSamePasswords = [own, folder.rotation()?.replacements[own]].includes(inUse);

@@ -9,6 +9,7 @@ const { replicationOf, tryCall } = require('../connection/instance');
 const { KEY } = require('../facts/migration-progress');
 const { connectToOld } = require('./old-redis');
 
+/** @import { Client } from '../connection/types' */
 /** @typedef {import('../shared/types').Address} Address */
 /** @typedef {import('../connection/instance').Instance & Address} Instance `port` is the port of the folder's `servers` */
 
@@ -28,7 +29,7 @@ class Refusal extends CommandLineError {
 /** The operator's connections to the servers that the current folder describes. */
 class Deployment {
   folder = new DeploymentFolder();
-  /** @type {any[]} */
+  /** @type {Client[]} */
   #clients = [];
   #isClosed = false;
 
@@ -87,7 +88,8 @@ class Deployment {
     const masterIndex = infos.findIndex(({ role }) => role === 'master');
     const index = Math.max(0, masterIndex);
     const { client, host } = nodes[index];
-    const setting = async (/** @type {string} */ name) => (await client.call('config', 'get', name))[1];
+    const setting = async (/** @type {string} */ name) =>
+      /** @type {string[]} */ (await client.call('config', 'get', name))[1];
 
     const master =
       index === masterIndex
@@ -120,7 +122,7 @@ class Deployment {
 
   /**
    * @param {Address} address
-   * @param {any} client
+   * @param {Client} client
    * @returns {Instance}
    */
   #track({ host, port }, client) {

@@ -10,19 +10,22 @@ const { readConfiguration } = require('../connection/configuration');
 const { dial, nodeAccess } = require('../connection/dial');
 const { readOrSkip } = require('./skipped-files');
 
+/** @import { AppOptions } from '../connection/types' */
+
 /** These names come from the templates in docs/operations. */
 const OPERATOR = 'operator';
 const APP = 'app';
 
 /**
  * @param {import('../facts/types').NodeFacts} master receives the permissions of the apps' user
- * @param {any} options of the operator
+ * @param {AppOptions} options of the operator
  * @returns {Promise<import('../connection/types').AppsUser>}
  */
 async function askAcl(master, options) {
   const { client } = await dial({ ...fromText(master.address), ...nodeAccess(options) });
   if (!client) return 'untested';
   try {
+    /** @type {any[] | null} */
     const user = await client.call('acl', 'getuser', APP);
     if (user?.[user.indexOf('flags') + 1].includes('off')) return 'disabled';
     Object.assign(master, await tryCommandsOf(client, APP, options));
@@ -44,7 +47,7 @@ async function collectForApps(env, tell) {
   const ofApps = readOrSkip(() => withAppCredentials(env));
   const { facts, options } = await collect(ofApps ?? env, tell, undefined, given);
   const master = facts.nodes.find(({ role }) => role === 'master');
-  facts.configuration.appsUser = ofApps ? 'login' : master && (await askAcl(master, options));
+  facts.configuration.appsUser = ofApps ? 'login' : master && (await askAcl(master, given));
   return { facts, options };
 }
 

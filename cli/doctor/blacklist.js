@@ -11,6 +11,7 @@ const { readFileAs } = require('./process-files');
 const { optionValue } = require('./program-settings');
 const { textOrSkip } = require('./skipped-files');
 
+/** @import { Client } from '../connection/types' */
 /** @typedef {import('../shared/types').Address} Address */
 
 /**
@@ -59,7 +60,7 @@ async function blacklistOf(pid) {
  * Connects as drachtio does, which is without TLS and without a user name.
  * @template T
  * @param {Address & {password?: string}} server
- * @param {(client: any) => Promise<T>} read
+ * @param {(client: Client) => Promise<T>} read
  * @returns {Promise<{value?: T, problem?: string}>} the problem omits the server's text, which could quote
  *   the password
  */
@@ -98,7 +99,7 @@ const readSet = (node, { key, password }) =>
  * @returns {Promise<string | undefined>} why drachtio cannot read it from a replica that its Sentinels list
  */
 async function sentinelProblem(blacklist) {
-  const listReplicas = async (/** @type {any} */ client) =>
+  const listReplicas = async (/** @type {Client} */ client) =>
     replicasListedIn(await client.call('sentinel', 'replicas', blacklist.master)).map(addressOf);
   const answers = await Promise.all(blacklist.sentinels.map((one) => readFrom(one, listReplicas)));
   const replicas = answers.find(({ value }) => value)?.value;

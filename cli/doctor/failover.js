@@ -2,7 +2,7 @@
 
 const { once } = require('node:events');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { Redis } = require('../../lib/client/redis');
+const { createClient } = require('../connection/create-client');
 const { CommandLineError } = require('../terminal/command-line-error');
 const { prepare, prepareAgain } = require('../failover/prepare');
 const { execute } = require('../failover/run');
@@ -24,6 +24,7 @@ const { linesOf } = require('./report');
 const { withoutInternalFields } = require('./report/json');
 const { worstFirst } = require('../checks/order');
 
+/** @import { AppOptions, Client } from '../connection/types' */
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('../checks/types').FailoverFacts} FailoverFacts */
 /** @typedef {(signal: AbortSignal) => Promise<import('../failover/run').Outcome>} Change */
@@ -35,7 +36,7 @@ const REPORT_TIMEOUT_MS = 60_000;
 const QUIT_TIMEOUT_MS = 1000;
 
 /**
- * @param {any} client
+ * @param {Client} client
  * @param {Change} change
  * @param {AbortSignal} signal
  * @returns {Promise<Partial<FailoverFacts> & Pick<FailoverFacts, 'early' | 'moments'>>}
@@ -57,12 +58,12 @@ async function observe(client, change, signal) {
 
 /**
  * @param {Facts} facts
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @param {Change} change
  * @returns {Promise<Omit<FailoverFacts, 'way'>>}
  */
 async function measure(facts, options, change) {
-  const client = new Redis({ ...options, lazyConnect: true });
+  const client = createClient({ ...options, lazyConnect: true });
   client.on('error', () => {});
   client.on('warning', () => {});
 
@@ -113,8 +114,8 @@ function unlessRefused({ problems, prepared }) {
 }
 
 /**
- * @param {{facts: Facts, options: any, findings: import('../checks/types').Finding[]}} report of the checks that
- *   ran before the failover
+ * @param {{facts: Facts, options?: AppOptions, findings: import('../checks/types').Finding[]}} report of the checks
+ *   that ran before the failover
  * @param {{yes?: boolean, json?: boolean}} flags
  * @returns {Promise<number>} the exit code
  */
@@ -134,7 +135,7 @@ async function run({ facts, options, findings: before }, { yes, json }) {
 
     /** @type {Change} */
     const change = (signal) => execute(prepared, { ...createStepLog(json ? undefined : say), signal });
-    const measured = await measure(facts, options, change);
+    const measured = await measure(facts, prepared.options, change);
 
     const failover = { way: prepared.mode, ...measured };
     const findings = checkPlannedFailover(failover);

@@ -20,6 +20,7 @@ const { readFileAs } = require('./process-files');
 const { optionValue, readText } = require('./program-settings');
 const { noteIfSkipped } = require('./skipped-files');
 
+/** @import { AppOptions } from '../connection/types' */
 /** @typedef {import('../shared/types').Address} Address */
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('../facts/types').FixedAddressClient} FixedAddressClient */
@@ -137,7 +138,7 @@ async function isProxyExamined(facts) {
 
 /**
  * @param {Facts} facts
- * @param {any} options of the app
+ * @param {AppOptions | undefined} options of the app
  * @returns {Promise<FixedAddressClient[]>} the clients of this deployment, those that cannot be inspected,
  *   and each drachtio that cannot read its blacklist
  */

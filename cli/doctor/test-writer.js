@@ -2,6 +2,8 @@
 
 const { randomUUID } = require('node:crypto');
 
+/** @import { Client } from '../connection/types' */
+
 const INTERVAL_MS = 5;
 /** The list expires if doctor is killed before it can delete it. */
 const EXPIRY_SECONDS = 600;
@@ -11,7 +13,7 @@ const EXPIRY_SECONDS = 600;
 /**
  * Appends numbered items to a list at a fixed rate while an action runs, without waiting for the replies.
  * @template T
- * @param {any} client
+ * @param {Client} client
  * @param {() => Promise<T>} action
  * @returns {Promise<T & ReturnType<typeof summarize>>} the result of the action, and the statistics of the writes
  */

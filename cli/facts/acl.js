@@ -5,6 +5,8 @@
 const { createHash } = require('node:crypto');
 const { parseFields } = require('../connection/replies');
 
+/** @import { Client } from '../connection/types' */
+
 /**
  * @typedef {object} AclUser
  * @property {boolean} isEnabled false also if the user does not exist
@@ -20,11 +22,12 @@ const SENTINEL_COMMAND = /^(?:ping|info|publish)$/;
 const MAX_IDLE_SECONDS = 2;
 
 /**
- * @param {any} client
+ * @param {Client} client
  * @param {string} name
  * @returns {Promise<AclUser>} rejects if this connection may not run ACL GETUSER
  */
 async function readUser(client, name) {
+  /** @type {any[] | null} */
   const fields = await client.call('acl', 'getuser', name);
   const field = (/** @type {string} */ key) => (fields ? fields[fields.indexOf(key) + 1] : []);
   return {
@@ -44,7 +47,7 @@ const hasPassword = ({ passwordHashes }, password) =>
 
 /**
  * Applies the rules of a user, for servers before Redis 7.0, which lack ACL DRYRUN. The last matching rule counts.
- * @param {any} client
+ * @param {Client} client
  * @param {string} user
  * @param {string[]} command
  */
@@ -53,6 +56,7 @@ async function rulesAllow(client, user, [name, subcommand]) {
     const subject = rule.slice(1);
     const isCategory = subject.startsWith('@') && subject !== '@all';
     // From Redis 7.0 on, a category lists subcommands.
+    /** @type {string[]} */
     const covered = isCategory ? await client.call('acl', 'cat', subject.slice(1)) : [subject];
     const matches = ['@all', name, `${name}|${subcommand}`].some((one) => covered.includes(one));
     if (matches) return rule.startsWith('+');
@@ -61,7 +65,7 @@ async function rulesAllow(client, user, [name, subcommand]) {
 }
 
 /**
- * @param {any} client
+ * @param {Client} client
  * @param {string} user
  * @param {string[]} command in lower case
  * @returns {Promise<boolean>} rejects if this connection may not read the ACL
@@ -77,7 +81,7 @@ async function mayRun(client, user, command) {
 }
 
 /**
- * @param {any} client of a node or a Sentinel
+ * @param {Client} client of a node or a Sentinel
  * @returns {Promise<{user: string, sentinels?: string[]}[]>} the users as which Sentinels are connected, with the
  *   start of their ids; rejects if they cannot be identified
  */

@@ -6,12 +6,14 @@ const { fromText, translated } = require('../shared/address');
 const { ask, dial, nodeAccess, sentinelAccess } = require('../connection/dial');
 const { parseInfo, toObject } = require('../connection/replies');
 
+/** @import { Access, AppOptions } from '../connection/types' */
+
 /** With TLS 1.3, a server rejects a client after the handshake, and the reset may overtake its alert. */
 const REJECTED = /^(?:ERR_REDIS_TLS|ECONNRESET|EPIPE|EIO)$/;
 
 /**
  * @param {import('../shared/types').Address} server
- * @param {any} access
+ * @param {Access} access
  * @returns {Promise<boolean>} false if the server has a port without TLS, or does not tell
  */
 async function hasOnlyTlsPort(server, access) {
@@ -31,11 +33,11 @@ async function hasOnlyTlsPort(server, access) {
 /**
  * Connects without the certificate, because a Sentinel does not show `tls-auth-clients`.
  * @param {import('../shared/types').Address} server
- * @param {any} access with which the server accepts a connection
+ * @param {Access} access with which the server accepts a connection
  * @returns {Promise<boolean>}
  */
 async function needsCertificate(server, access) {
-  const { cert, key, files, ...anonymous } = access.tls;
+  const { cert, key, files, ...anonymous } = access.tls ?? {};
   const { client, reach } = await dial({ ...server, ...access, tls: anonymous });
   client?.disconnect();
 
@@ -47,7 +49,7 @@ async function needsCertificate(server, access) {
 /**
  * Adds `needsCertificate` to the servers that have accepted the apps with a certificate and without a password.
  * @param {import('./types').Facts} facts
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  */
 async function collectCertificateDemand({ nodes, sentinels }, options) {
   const servers = [

@@ -2,29 +2,34 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { coreOf } = require('../../lib/client/handle');
-const { Redis } = require('../../lib/client/redis');
+const { createClient } = require('../connection/create-client');
 const { secondsUntil } = require('../../lib/metrics/stats');
 const { connectNow } = require('../connection/dial');
 
+/** @import { AppOptions } from '../connection/types' */
+
 /**
  * Connects as an app would with these options, and reports the result.
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @param {number} timeoutMs
  * @returns {Promise<import('./types').ClientFacts>}
  */
 async function collectClient(options, timeoutMs) {
-  const client = new Redis({ ...options, lazyConnect: true });
+  const client = createClient({ ...options, lazyConnect: true });
   client.on('error', () => {});
 
   /** @type {string[]} */
   const needless = [];
   /** @type {string[]} */
   const servers = [];
-  client.on('warning', (/** @type {any} */ { code, message, server }) => {
-    if (code !== 'REDIS_PASSWORD_NOT_NEEDED') return;
-    needless.push(message);
-    servers.push(server);
-  });
+  client.on(
+    'warning',
+    (/** @type {import('../..').Warning & {server?: string}} */ { code, message, server }) => {
+      if (code !== 'REDIS_PASSWORD_NOT_NEEDED') return;
+      needless.push(message);
+      servers.push(String(server));
+    }
+  );
   /** @type {string | undefined} */
   let node;
   client.on('node', (/** @type {string} */ address) => {

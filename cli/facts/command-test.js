@@ -3,6 +3,8 @@
 const { randomUUID } = require('node:crypto');
 const { RECORDS_PREFIX, RECORD_COMMANDS } = require('../../lib/helpers/scripts/run-once');
 
+/** @import { AppOptions, Client } from '../connection/types' */
+
 /** The test keys are deleted immediately. They expire if doctor is killed first. */
 const EXPIRY_SECONDS = 10;
 const WRITTEN = '1';
@@ -116,7 +118,7 @@ function writeResult(outcomes) {
 
 /**
  * Runs a transaction on unrelated keys, as `updateCallStatus` and `deleteCall` do. A sharded server rejects it.
- * @param {any} client
+ * @param {Client} client
  * @param {string} prefix
  */
 async function tryTransaction(client, prefix) {
@@ -157,8 +159,8 @@ function relevant(outcomes, onRecords = []) {
 
 /**
  * Runs each command that the apps need, and reports those that fail.
- * @param {any} client
- * @param {any} options of the app
+ * @param {Client} client
+ * @param {AppOptions} options of the app
  */
 async function tryCommands(client, options) {
   const prefix = `jambonz:doctor:${randomUUID()}`;
@@ -179,7 +181,7 @@ async function tryCommands(client, options) {
 
 /**
  * Finds the commands that a replica denies or does not know. They are queued in a transaction that is discarded.
- * @param {any} client
+ * @param {Client} client
  * @returns {Promise<string[]>}
  */
 async function queueCommands(client) {
@@ -203,9 +205,9 @@ async function queueCommands(client) {
 
 /**
  * Tests the permissions of another user with ACL DRYRUN, which needs Redis 7.0.
- * @param {any} client
+ * @param {Client} client
  * @param {string} user
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  */
 async function tryCommandsOf(client, user, options) {
   const commands = [...everyCommand('jambonz:doctor:dry'), ...commandsFor(options), ['multi'], ['exec']];

@@ -6,10 +6,11 @@ const { fromText } = require('../shared/address');
 const { ask, dial, sentinelAccess } = require('../connection/dial');
 const { parseInfo } = require('../connection/replies');
 
+/** @import { AppOptions, Client } from '../connection/types' */
 /** @import { SentinelFacts } from './types' */
 
 /**
- * @param {any} client of a Sentinel
+ * @param {Client} client of a Sentinel
  * @param {string} name
  * @returns {Promise<Pick<SentinelFacts, 'lastSeen' | 'isLastSeenDenied'>>}
  */
@@ -30,13 +31,13 @@ async function readLastSeen(client, name) {
 /**
  * Asks those Sentinels again that have refused the apps' user.
  * @param {SentinelFacts[]} sentinels
- * @param {any} operator options with the operator's credentials
+ * @param {AppOptions} operator options with the operator's credentials
  */
 async function completeLastSeen(sentinels, operator) {
   const askAgain = async (/** @type {SentinelFacts} */ sentinel) => {
     const { client } = await dial({ ...fromText(sentinel.address), ...sentinelAccess(operator) });
     if (!client) return;
-    const found = await readLastSeen(client, operator.name).finally(() => client.disconnect());
+    const found = await readLastSeen(client, String(operator.name)).finally(() => client.disconnect());
     if (found.lastSeen) Object.assign(sentinel, found);
   };
   await Promise.all(sentinels.filter(({ isLastSeenDenied }) => isLastSeenDenied).map(askAgain));

@@ -6,6 +6,8 @@ const { fromText, translated } = require('../shared/address');
 const { parseInfo } = require('../connection/replies');
 const { TIMEOUT_MS } = require('../connection/dial');
 
+/** @import { AppOptions } from '../connection/types' */
+
 /** @param {string[]} words */
 const encoded = (words) =>
   `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
@@ -13,7 +15,7 @@ const encoded = (words) =>
 /**
  * Reads INFO over a raw socket, because a client does not become ready while the node loads its dataset.
  * @param {string} address
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @returns {Promise<Record<string, string>>} the fields of INFO, or none after an error
  */
 async function infoWhileLoading(address, { username, password, tls: secure, natMap }) {

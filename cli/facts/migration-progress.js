@@ -7,6 +7,8 @@ const { parseFields, toObject } = require('../connection/replies');
 const { DOCS } = require('../shared/docs');
 const { counted } = require('../terminal/text');
 
+/** @import { Client } from '../connection/types' */
+
 /** @typedef {Record<string, string>} Connection a line of CLIENT LIST */
 
 const PAGE = `${DOCS}/high-availability.md`;
@@ -20,7 +22,7 @@ const KEY = 'jambonz:doctor:moving-from';
 const TLS_ABOVE = 100;
 
 /**
- * @param {any} client
+ * @param {Client} client
  * @returns {Promise<Connection[]>} the connections of that node, except the one to its master
  */
 async function connectionsOf(client) {
@@ -31,7 +33,7 @@ async function connectionsOf(client) {
 }
 
 /**
- * @param {any} client
+ * @param {Client} client
  * @returns {Promise<boolean | undefined>} undefined if the client may not read the ACL
  */
 const isDefaultUserOff = (client) =>
@@ -43,7 +45,7 @@ const isDefaultUserOff = (client) =>
 /**
  * Redis lists a connection that has not authenticated with the user `default`. If that user is off, such a
  * connection only receives errors: `move lock` closes those that had logged in.
- * @param {any} client
+ * @param {Client} client
  * @returns {Promise<Connection[]>} the connections of that node, except those that it is known to reject
  */
 async function acceptedConnectionsOf(client) {

@@ -11,6 +11,8 @@ const {
   whoIs
 } = require('./migration-progress');
 
+/** @import { AppOptions, Client } from '../connection/types' */
+
 /**
  * @typedef {object} MigrationFacts the state of a migration from one Redis to three
  * @property {string} [from] the address of the old Redis; undefined if only the switch to TLS remains
@@ -19,9 +21,9 @@ const {
  */
 
 /**
- * @param {any} client of the master
+ * @param {Client} client of the master
  * @param {string} address as the Sentinels report it
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @returns {Promise<MigrationFacts | undefined>}
  */
 async function collectMigration(client, address, { tls, natMap }) {
@@ -46,7 +48,7 @@ async function collectMigration(client, address, { tls, natMap }) {
 }
 
 /**
- * @param {any} client of a replica, which knows about the migration even if its master is down
+ * @param {Client} client of a replica, which knows about the migration even if its master is down
  * @returns {Promise<string | undefined>} the address of the old Redis
  */
 const oldRedisAt = async (client) => (await client.get(KEY).catch(() => undefined)) ?? undefined;

@@ -9,6 +9,7 @@ const { until } = require('../shared/until');
 const { ask, dial, nodeAccess } = require('../connection/dial');
 const { parseInfo } = require('../connection/replies');
 
+/** @import { AppOptions } from '../connection/types' */
 /** @import { Facts, NodeFacts } from './types' */
 
 /**
@@ -28,7 +29,7 @@ const MAX_LAG_BYTES = 10 * 1024 * 1024;
 /**
  * @param {NodeFacts} replica
  * @param {NodeFacts} master
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @returns {Promise<Pick<NodeFacts, 'missingBytes' | 'isOverdue'>>} empty if the replica stops reporting its offset
  */
 async function measure(replica, { offset: target = 0, offsetReadAt = performance.now() }, options) {
@@ -58,7 +59,7 @@ async function measure(replica, { offset: target = 0, offsetReadAt = performance
 /**
  * Measures each replica that has a link, and whose offset can be compared with the master's.
  * @param {Facts} facts
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  */
 async function collectReplicaLag({ nodes, unannounced = [] }, options) {
   const master = nodes.find(({ expected, role }) => expected === 'master' && role === 'master');

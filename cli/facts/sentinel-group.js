@@ -7,6 +7,7 @@ const { fromText, toText } = require('../shared/address');
 const { addressesOf } = require('../connection/local-sockets');
 const { collectSentinel } = require('./sentinel');
 
+/** @import { AppOptions } from '../connection/types' */
 /** @typedef {import('./types').SentinelFacts} SentinelFacts */
 
 /**
@@ -52,14 +53,14 @@ function foreignSentinels(named, knows) {
 }
 
 /**
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @returns {Promise<{sentinels: SentinelFacts[], strangers: SentinelFacts[]}>}
  */
 async function collectGroup(options) {
   const ask =
     (/** @type {boolean} */ configured) => (/** @type {import('../shared/types').Address} */ address) =>
       collectSentinel(address, options, configured);
-  const listed = distinct(await Promise.all(options.sentinels.map(ask(true))));
+  const listed = distinct(await Promise.all((options.sentinels ?? []).map(ask(true))));
 
   // Set aside the listed Sentinels that belong to another deployment.
   const matchers = await Promise.all(listed.map(peerMatcher));

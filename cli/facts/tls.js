@@ -5,6 +5,8 @@ const net = require('node:net');
 const tls = require('node:tls');
 const { fromText, translated } = require('../shared/address');
 
+/** @import { AppOptions } from '../connection/types' */
+
 const TIMEOUT_MS = 2000;
 const DAY_MS = 86_400_000;
 const MAX_WARNING_PERIOD_MS = 30 * DAY_MS;
@@ -88,7 +90,7 @@ function inspect(socket, host) {
 /**
  * Reads the certificate of a server, even if it is not valid. Sends no command.
  * @param {string} address
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @returns {Promise<import('./types').TlsFacts>}
  */
 function collectTls(address, { tls: { ca, cert, key, servername: name } = {}, natMap = {} }) {

@@ -10,6 +10,7 @@ const { dial, nodeAccess } = require('../connection/dial');
 const { withAppCredentials } = require('../connection/env-files');
 const { connectionsOf } = require('../facts/migration-progress');
 
+/** @import { AppOptions } from '../connection/types' */
 /** @typedef {import('../connection/instance').Instance} Instance */
 
 /** The apps' user in docs/operations. It is checked even if no app is connected. */
@@ -23,7 +24,7 @@ const APP_USER = 'app';
 /**
  * @param {Instance} node
  * @param {string} name
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @returns {Promise<AclUser>} rejects if this connection may not run ACL GETUSER
  */
 async function examineUser({ client }, name, options) {
@@ -58,7 +59,7 @@ function differenceOf(atMaster, atReplica) {
  * Compares the users that are connected to the master. Users that cannot be read are skipped.
  * @param {Instance} master
  * @param {Instance[]} candidates
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @returns {Promise<string[]>}
  */
 async function aclProblems(master, candidates, options) {
@@ -103,7 +104,7 @@ async function loginProblems(candidates) {
 /**
  * @param {Instance} master
  * @param {Instance[]} candidates the replicas that may be promoted
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @returns {Promise<string[]>} why the apps would fail after the failover
  */
 async function appAccessProblems(master, candidates, options) {

@@ -10,6 +10,7 @@ const { replicationOf, roleOf } = require('../connection/instance');
 const { until } = require('../shared/until');
 const { appAccessProblems } = require('./app-access');
 
+/** @import { AppOptions } from '../connection/types' */
 /** @typedef {import('../facts/types').Facts} Facts */
 /** @typedef {import('../checks/types').Finding} Finding */
 /** @typedef {import('./topology').Topology} Topology */
@@ -152,9 +153,9 @@ async function unavailableCommands({ master, replicas }) {
  */
 async function deniedBySentinel({ address, client }) {
   // No master has this name, so the reply is NOPERM or "No such master".
-  const { message } = await client
+  const message = await client
     .call('sentinel', 'failover', randomUUID())
-    .catch((/** @type {Error} */ error) => error);
+    .then(String, (/** @type {Error} */ error) => error.message);
   return /NOPERM/.test(message) ? [`${address}: ${message}`] : [];
 }
 
@@ -200,7 +201,7 @@ async function laggingReplicas(topology, { distantRttMs }, to) {
 /**
  * @param {Topology} topology
  * @param {Plan} plan
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @param {string} [to] the requested replica
  * @returns {Promise<string[]>} the problems that prevent a failover
  */

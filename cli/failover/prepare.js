@@ -8,6 +8,7 @@ const { possibleLeaders } = require('./leader');
 const { unavailableCommands, blockingFindings, readinessProblems, planOf } = require('./preflight');
 const { Topology } = require('./topology');
 
+/** @import { AppOptions } from '../connection/types' */
 /** @import { Finding } from '../checks/types' */
 /** @import { Facts } from '../facts/types' */
 
@@ -25,18 +26,19 @@ const { Topology } = require('./topology');
  * @property {Topology} topology connected; the caller of `prepare` closes it
  * @property {Mode} mode
  * @property {string[]} denied why the mode is not `held`
- * @property {any} options of the app
+ * @property {AppOptions} options of the app
  */
 
 /**
  * Checks whether a failover is safe.
- * @param {{facts: Facts, findings: Finding[], options: any}} report as `doctor` collects it
+ * @param {{facts: Facts, findings: Finding[], options?: AppOptions}} report as `doctor` collects it
  * @param {{to?: string, allowPlain?: boolean}} [request] `to` is the address of the requested replica
  * @returns {Promise<{problems: string[], prepared?: Prepared}>} `prepared` is set if there are no problems
  */
 async function prepare({ facts, findings, options }, { to, allowPlain } = {}) {
   const problems = blockingFindings(facts, findings);
-  if (problems.length > 0) return { problems };
+  // Invalid variables give no options, and are among the problems.
+  if (problems.length > 0 || !options) return { problems };
 
   const plan = planOf(facts);
   if (to !== undefined && !plan.replicas.includes(to)) {

@@ -14,6 +14,7 @@ const { deferSignals } = require('../terminal/signals');
 const { possibleLeaders } = require('./leader');
 const { INTERRUPTED } = require('./messages');
 
+/** @import { AppOptions } from '../connection/types' */
 /** @typedef {import('./topology').Topology} Topology */
 /** @typedef {import('../connection/instance').Instance} Instance */
 
@@ -98,7 +99,7 @@ function spawnRestorer(priorities) {
 /**
  * @param {string} address
  * @param {number} priority
- * @param {any} options
+ * @param {AppOptions} options
  * @returns {Promise<boolean>} whether it was set
  */
 async function restorePriority(address, priority, options) {
@@ -126,7 +127,7 @@ async function restorePriorities() {
   const done = await Promise.all(
     priorities.map(([address, priority]) =>
       until(
-        () => restorePriority(address, priority, options).catch(() => false),
+        async () => options !== undefined && restorePriority(address, priority, options).catch(() => false),
         RESTORE_TIMEOUT_MS,
         POLL_INTERVAL_MS
       )

@@ -5,6 +5,7 @@ const { nodeAccess, sentinelAccess } = require('../connection/dial');
 const { connect, tryCall } = require('../connection/instance');
 const { addressOf, toObject } = require('../connection/replies');
 
+/** @import { Access, AppOptions } from '../connection/types' */
 /** @typedef {import('../connection/instance').Instance} Instance */
 
 /**
@@ -36,7 +37,7 @@ class Topology {
 
   /**
    * @param {string} name the master's name
-   * @param {any} options the client options from the environment
+   * @param {AppOptions} options the client options from the environment
    */
   constructor(name, options) {
     this.name = name;
@@ -119,7 +120,7 @@ class Topology {
 
   /**
    * @param {string} address
-   * @param {object} access
+   * @param {Access} access
    * @returns {Promise<Instance>}
    */
   async #connect(address, access) {
@@ -130,7 +131,7 @@ class Topology {
 
   /**
    * @param {string[]} addresses
-   * @param {object} access
+   * @param {Access} access
    * @returns {Promise<Instance[]>}
    */
   async #connectAll(addresses, access) {

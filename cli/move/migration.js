@@ -60,6 +60,7 @@ async function recordState(deployment) {
  */
 async function saveOld({ client, address }) {
   try {
+    /** @type {string[]} */
     const [, file] = await client.call('config', 'get', 'aclfile');
     if (file) await client.call('acl', 'save');
     await client.call('config', 'rewrite');
@@ -353,6 +354,7 @@ async function setTlsOnly(deployment, isTlsOnly) {
     }
     // If an interrupted attempt has closed the plain-text port, the replicas may be unable to connect until this
     // step is complete. So they are checked only while that port is open.
+    /** @type {string[]} */
     const [, plainPort] = await master.client.call('config', 'get', 'port');
     if (plainPort !== '0') master = await syncedMasterOf(nodes);
   }

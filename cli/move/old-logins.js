@@ -16,8 +16,9 @@ const { withoutOldPasswords } = require('./without-old-passwords');
  * @property {string} password the new password of `app`
  * @property {string[]} users all that have this password, such as `default` on the Sentinels of a migration
  * @property {string[]} saveCommand makes the server save its configuration
- * @property {() => Promise<any>} reconnect resolves to a new client for the server, or to undefined
+ * @property {() => Promise<Client | undefined>} reconnect resolves to a new client for the server, or to undefined
  */
+/** @import { Client } from '../connection/types' */
 /** @typedef {import('../deployment/servers').Instance & AppLogin} Instance */
 /** @typedef {import('../facts/migration-progress').Connection} Connection */
 

@@ -19,6 +19,7 @@ const {
 const { until } = require('../shared/until');
 const { say } = require('../terminal/say');
 
+/** @import { Client } from '../connection/types' */
 /** @typedef {import('../deployment/servers').Instance} Instance */
 
 /** A Sentinel asks the master for its replicas every ten seconds, and then asks those for their state. */
@@ -49,11 +50,12 @@ async function configure({ client }, settings) {
 }
 
 /**
- * @param {any} client
+ * @param {Client} client
  * @param {string} user
  * @returns {Promise<string[]>}
  */
 async function passwordHashesOf(client, user) {
+  /** @type {any[] | null} */
   const fields = await client.call('acl', 'getuser', user);
   return fields ? fields[fields.indexOf('passwords') + 1] : [];
 }

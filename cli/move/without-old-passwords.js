@@ -9,6 +9,7 @@ const { say } = require('../terminal/say');
 const { deferSignals } = require('../terminal/signals');
 const { passwordHashesOf } = require('./servers');
 
+/** @import { Client } from '../connection/types' */
 /** @import { Instance } from './old-logins' */
 
 /** Apps may be locked out until the password is back, so the command waits this long for a server that stalls. */
@@ -21,14 +22,16 @@ const RETRY_INTERVAL_MS = 100;
  */
 async function restorePasswords({ address, client, users, saveCommand, reconnect }, hashes) {
   const commands = users.map((user, i) => ['acl', 'setuser', user, ...hashes[i].map((hash) => `#${hash}`)]);
-  const restoreWith = async (/** @type {any} */ connection) => {
+  const restoreWith = async (/** @type {Client | undefined} */ connection) => {
     if (!connection) return false;
-    const results = await Promise.allSettled(commands.map((command) => connection.call(...command)));
+    const results = await Promise.allSettled(
+      commands.map(([name, ...args]) => connection.call(name, ...args))
+    );
     if (results.some(({ status }) => status === 'rejected')) return false;
 
     // The server may have saved its configuration during the test.
     try {
-      await connection.call(...saveCommand);
+      await connection.call(saveCommand[0], ...saveCommand.slice(1));
     } catch (/** @type {any} */ error) {
       if (!isErrorReply(error)) return false;
       say(`${address} has the old password again, but could not save its configuration: ${error.message}`);

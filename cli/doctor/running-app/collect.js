@@ -9,6 +9,7 @@ const { compareWithApp, isConnectedTo } = require('./blind-spots');
 const { readCredentialFiles, unreadableAmong, useCredentialFiles } = require('./credential-files');
 const { effectOfRejection } = require('./unhandled-rejections');
 
+/** @import { AppOptions } from '../../connection/types' */
 /** @import { Facts } from '../../facts/types' */
 /** @import { RunningApp } from '.' */
 
@@ -54,7 +55,7 @@ async function refreshCredentials(app) {
 /**
  * @param {RunningApp} app
  * @param {Facts} facts
- * @param {any} options of the app
+ * @param {AppOptions | undefined} options of the app
  * @returns {Promise<Facts['app']>}
  */
 async function describeApp(app, facts, options) {

@@ -1,23 +1,25 @@
 'use strict';
 
-const { Redis } = require('../../../lib/client/redis');
+const { createClient } = require('../../connection/create-client');
 const { fromText } = require('../../shared/address');
 const { toObject } = require('../../connection/replies');
 const { sentinelAccess } = require('../../connection/dial');
+
+/** @import { AppOptions, Client } from '../../connection/types' */
 
 /** Short, because the steps of a failover follow each other within tens of milliseconds. */
 const POLL_INTERVAL_MS = 50;
 const COMMAND_TIMEOUT_MS = 1000;
 
 /**
- * @param {any} client
+ * @param {Client} client
  * @param {string} name of the master
  * @returns {Promise<string>} the state of the master according to this Sentinel
  */
 async function masterState(client, name) {
   try {
     const [address, reply] = await Promise.all([
-      client.call('sentinel', 'get-master-addr-by-name', name),
+      /** @type {Promise<string[] | null>} */ (client.call('sentinel', 'get-master-addr-by-name', name)),
       client.call('sentinel', 'master', name).catch(() => [])
     ]);
     const { flags, 'failover-state': step, 'config-epoch': epoch } = toObject(reply);
@@ -31,12 +33,12 @@ async function masterState(client, name) {
 /**
  * Prints each change in what a Sentinel reports, which shows the phases of a failover.
  * @param {string} address
- * @param {any} options of the app
+ * @param {AppOptions} options of the app
  * @param {import('./screen').Screen} screen
  * @returns {() => void} a function that stops watching
  */
 function watchSentinel(address, options, screen) {
-  const client = new Redis({
+  const client = createClient({
     ...fromText(address),
     ...sentinelAccess(options),
     commandDeadline: COMMAND_TIMEOUT_MS,
@@ -48,7 +50,7 @@ function watchSentinel(address, options, screen) {
     // Only one request is in flight, so that changes are printed in order.
     if (isAsking || client.status === 'connecting') return;
     isAsking = true;
-    const now = await masterState(client, options.name);
+    const now = await masterState(client, String(options.name));
     isAsking = false;
     if (client.status !== 'end') screen.change(`Sentinel ${address}`, now);
   }, POLL_INTERVAL_MS);
