@@ -113,21 +113,13 @@ describe('client.options', () => {
       new Redis(inheriting(client.options, { lazyConnect: true }))
   };
 
-  it('has numbers for limits that are not set, and the addon treats them as not set', () => {
-    const client = new Redis({ lazyConnect: true });
-    assert.deepEqual(valuesOf(client), [600_000, 400, 5000, 100_000]);
-    const native = nativeOptions(client.options);
-    assert.deepEqual(valuesOf({ options: native }), Array(4).fill(undefined));
-    assert.equal(
-      native.deadlines.rejected,
-      60_000,
-      'the placeholder does not extend the wait for a connection'
-    );
+  it('has no value for a limit that is not set', () => {
+    assert.deepEqual(valuesOf(new Redis({ lazyConnect: true })), Array(4).fill(undefined));
   });
 
-  it('has the shorter heartbeat interval with Sentinels', () => {
+  it('has a heartbeat interval with Sentinels', () => {
     const client = new Redis({ lazyConnect: true, name: 'm', sentinels: [{ host: '127.0.0.1', port: 1 }] });
-    assert.deepEqual(valuesOf(client), [600_000, 400, 500, 100_000]);
+    assert.equal(client.options.heartbeatInterval, 500);
   });
 
   for (const [how, copy] of Object.entries(COPIES)) {

@@ -7,9 +7,6 @@ const { inspect } = require('node:util');
 
 const SECRETS = ['password', 'sentinelPassword', 'tls', 'sentinelTLS', 'url'];
 
-/** Earlier builds mark their `options` with this symbol, and their secrets are not enumerable. */
-const HAS_HIDDEN_SECRETS = Symbol.for('@jambonz/redis-native/hidden-secrets');
-
 /** @this {Record<string, unknown>} */
 function withoutSecrets() {
   const shown = { ...this };
@@ -36,14 +33,4 @@ function hideSecrets(options) {
   return Object.defineProperties(options, { toJSON: method, [inspect.custom]: method });
 }
 
-/**
- * Returns the secrets that object spread does not copy from a client of an earlier build in the same process.
- * @param {any} options
- * @returns {Record<string, unknown>}
- */
-function hiddenSecretsOf(options) {
-  if (options[HAS_HIDDEN_SECRETS] !== true) return {};
-  return Object.fromEntries(SECRETS.map((secret) => [secret, options[secret]]));
-}
-
-module.exports = { hiddenSecretsOf, hideSecrets };
+module.exports = { hideSecrets };

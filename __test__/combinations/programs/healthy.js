@@ -168,7 +168,7 @@ module.exports = {
       expect([null, false].includes(copy.maxRetriesPerRequest), true);
       const other = connect({ ...copy, lazyConnect: true });
       other.disconnect();
-      expect(other.options.answerDeadline, client.options.answerDeadline);
+      expect(other.options.maxRetriesPerRequest, client.options.maxRetriesPerRequest);
     }
   }
 };

@@ -42,11 +42,11 @@ function readPassword(env, variable, source) {
  */
 function readPasswordFile(source, file) {
   /** @param {string} problem */
-  const invalidFile = (problem) =>
+  const invalidFile = (problem, remedy = 'Correct the path, the permissions or the file') =>
     new ConfigurationError(
       source,
       `names the file "${maskedPath(file)}", which ${problem}. Expected a file that contains only the password. ` +
-        'Correct the path, the permissions or the file, or unset the variable.'
+        `${remedy}, or unset the variable.`
     );
   let content;
   try {
@@ -54,18 +54,14 @@ function readPasswordFile(source, file) {
   } catch (error) {
     throw invalidFile(`cannot be read (${/** @type {NodeJS.ErrnoException} */ (error).code})`);
   }
-  const password = decoded(content).replace(/[\r\n]+$/, '');
+  let password;
+  try {
+    password = new TextDecoder('utf-8', { fatal: true }).decode(content).replace(/[\r\n]+$/, '');
+  } catch {
+    throw invalidFile('is not text in UTF-8', 'Save the file in UTF-8');
+  }
   if (password === '') throw invalidFile('is empty');
   return password;
-}
-
-/**
- * @param {Buffer} content may be UTF-16, which PowerShell writes
- * @returns {string}
- */
-function decoded(content) {
-  const isUtf16 = content[0] === 0xff && content[1] === 0xfe;
-  return content.toString(isUtf16 ? 'utf16le' : 'utf8').replace(/^\uFEFF/, '');
 }
 
 module.exports = { readPassword, readsFile };

@@ -1,21 +1,19 @@
-// A program for the released declarations in which the options have every type that the client accepts. It must keep
-// compiling without a change, like released-ioredis-options.mts.
+// A program in which the options have every type that the client accepts.
 
 import createHelpers, {
   type NatMap,
   Redis,
   type RedisOptions,
   type ScanStream,
-  type SentinelAddress,
-  type TlsOptions
+  type SentinelAddress
 } from '@jambonz/redis-native';
 
 const { env } = process;
 const client = new Redis({ lazyConnect: true });
 const { options } = client;
 
-// Sentinels with a default host or port, or with a port from a variable.
-export const sentinels: SentinelAddress[] = [{ host: 'one' }, { port: 26380 }, { port: env.PORT ?? '26379' }];
+// Sentinels with a default host or port.
+export const sentinels: Partial<SentinelAddress>[] = [{ host: 'one' }, { port: 26380 }];
 export const fromVariables: RedisOptions = {
   sentinels,
   name: 'main',
@@ -36,9 +34,6 @@ export const port: number = typeof options.port === 'string' ? Number(options.po
 
 // Options that are read.
 export const family: 0 | 4 | 6 | 'IPv4' | 'IPv6' | undefined = options.family;
-export const urls: Array<string | undefined> = [fromVariables.url, options.url];
-export const keyOf = (tls: TlsOptions): string | Buffer | undefined => tls.key;
-export const ownKey: string | undefined = client.options.tls?.key;
 export const hosts = options.sentinels?.map(({ host }) => host?.split('.').map((part) => part.length));
 export const prefixes = options.keyPrefix?.split(':').map((part) => part.length);
 export const copy: RedisOptions = { ...options, db: 1 };

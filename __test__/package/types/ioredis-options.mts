@@ -1,5 +1,4 @@
-// A program for the released declarations in which the options have the types of ioredis. It must keep compiling
-// without a change, like released-wide-options.mts.
+// A program in which the options have the types of ioredis.
 
 import type { ConnectionOptions } from 'node:tls';
 import {
