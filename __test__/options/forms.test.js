@@ -146,7 +146,11 @@ const FORMS = {
   JAMBONES_REDIS_PASSWORD_FILE: [
     [file('echo', 'hush\n'), passwordIs('hush'), { password: undefined }],
     [file('notepad', '\uFEFFhu sh \r\n'), passwordIs('hu sh '), { password: undefined }],
-    [file('shell', Buffer.from('\uFEFFhush\r\n', 'utf16le')), /Save the file in UTF-8/, { password: undefined }],
+    [
+      file('shell', Buffer.from('\uFEFFhush\r\n', 'utf16le')),
+      /Save the file in UTF-8/,
+      { password: undefined }
+    ],
     [file('empty', '\n'), /which is empty/, { password: undefined }],
     [path.join(folder, 'gone'), /ENOENT/, { password: undefined }],
     ['null', /^JAMBONES_REDIS_PASSWORD_FILE is .*"null"/],

@@ -117,6 +117,14 @@ describe('client.options', () => {
     assert.deepEqual(valuesOf(new Redis({ lazyConnect: true })), Array(4).fill(undefined));
   });
 
+  it('keeps its placeholder of maxRetriesPerRequest apart from a false of the application', () => {
+    const retriesWith = (options) =>
+      new Redis({ ...options, lazyConnect: true }).options.maxRetriesPerRequest;
+    const { options } = new Redis({ lazyConnect: true });
+    assert.equal(retriesWith(JSON.parse(JSON.stringify(options))), false);
+    assert.equal(retriesWith({ maxRetriesPerRequest: false, holdLimit: 3000, queueMaxBytes: 1000 }), null);
+  });
+
   it('has a heartbeat interval with Sentinels', () => {
     const client = new Redis({ lazyConnect: true, name: 'm', sentinels: [{ host: '127.0.0.1', port: 1 }] });
     assert.equal(client.options.heartbeatInterval, 500);

@@ -1,16 +1,20 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { on } = require('node:events');
+const { on, once } = require('node:events');
 const fs = require('node:fs');
 const path = require('node:path');
 const { after, before, describe, it } = require('node:test');
-const { Redis } = require('../..');
+const createHelpers = require('../..');
+const { readConfiguration } = require('../../cli/connection/configuration');
+const { nativeOptions } = require('../../lib/connection/native/create-native');
+const { optionsFromEnvironment } = require('../../lib/options/environment');
 const { IGNORED, OWN, REJECTED, SUPPORTED } = require('../../lib/options/table');
 const { GENERATED } = require('../../scripts/generate/options');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { nextEvent } = require('../support/next-event');
 
+const { Redis } = createHelpers;
 const ROOT = path.join(__dirname, '../..');
 const SENTINELS = { name: 'main', sentinels: [{ host: 'sentinel.test', port: 26379 }] };
 
@@ -92,6 +96,32 @@ describe('unsupported and unknown options', () => {
     assert.deepEqual([first.name, first.code], ['RedisOptionWarning', 'REDIS_UNKNOWN_OPTION']);
     assert.match(first.message, /favouriteColour is not a Redis client option/);
     assert.match(second.message, /retryStategy is not a Redis client option .* did you mean retryStrategy\?/);
+  });
+
+  it('change nothing, and do not stop an app or doctor, if they are unknown', async () => {
+    const warned = once(process, 'warning');
+    const settingsOf = ({ options }) => {
+      const { followPromotion: _, retryStrategy, ...settings } = nativeOptions(options);
+      return settings;
+    };
+    const options = { ...SENTINELS, lazyConnect: true };
+    const env = { JAMBONES_REDIS_SENTINELS: 'sentinel.test', JAMBONES_REDIS_SENTINEL_MASTER_NAME: 'main' };
+    const CLIENTS = [
+      (more) => new Redis({ ...options, ...more }),
+      (more) => new Redis(`redis://redis.test?${new URLSearchParams(more)}`, options),
+      (more) => createHelpers({ ...options, ...more }).client
+    ];
+
+    for (const followPromotion of ['announced', 'early', 'nonsense', '', false]) {
+      for (const create of CLIENTS)
+        assert.deepEqual(settingsOf(create({ followPromotion })), settingsOf(create({})));
+
+      const withVariable = { ...env, JAMBONES_REDIS_FOLLOW_PROMOTION: String(followPromotion) };
+      assert.deepEqual(optionsFromEnvironment(withVariable), optionsFromEnvironment(env));
+      assert.deepEqual(readConfiguration(withVariable).facts.problems, []);
+    }
+    const [{ message }] = await warned;
+    assert.match(message, /^followPromotion is not a Redis client option/);
   });
 
   it('cause one warning each if withOptions() does not have them', async () => {
@@ -269,6 +299,38 @@ describe('connection options', () => {
     const url = 'redis://:secret@redis.test/3';
     const { options } = new Redis({ url, lazyConnect: true, host: 0, password: false, db: Number.NaN });
     assert.deepEqual([options.host, options.password, options.db], ['redis.test', 'secret', 3]);
+  });
+
+  it('clear the parts of url in a copy if they are undefined', () => {
+    const url = 'rediss://app:secret@redis.test:6380/2?connectionName=first';
+    const client = new Redis({ url, lazyConnect: true });
+    const partsOf = ({ options: o }) => [o.host, o.username, o.password, o.db, o.tls, o.connectionName];
+    const cleared = Object.fromEntries(
+      ['username', 'password', 'db', 'tls', 'connectionName'].map((name) => [name, undefined])
+    );
+    const copies = [
+      client.duplicate(cleared),
+      client.replica(cleared),
+      client.duplicate().duplicate(cleared).duplicate(),
+      client.duplicate({ ...cleared, url: undefined }),
+      new Redis({ ...client.options, ...cleared }),
+      new Redis(client.duplicate(cleared).options)
+    ];
+    for (const copy of copies)
+      assert.deepEqual(partsOf(copy), ['redis.test', undefined, undefined, 0, undefined, undefined]);
+    assert.deepEqual(partsOf(client.duplicate()), ['redis.test', 'app', 'secret', 2, {}, 'first']);
+    assert.deepEqual([client.options.url, client.duplicate().options.url], [url, url]);
+  });
+
+  it('keep the password in url from the server of another url', () => {
+    const passwordFor = (options, url) =>
+      new Redis({ lazyConnect: true, ...options }).duplicate().duplicate({ url }).options.password;
+    const first = { url: 'redis://:secret@one.test' };
+    assert.equal(passwordFor(first, 'redis://two.test'), undefined);
+    assert.equal(passwordFor(first, 'redis://one.test:6380'), undefined);
+    assert.equal(passwordFor(first, 'redis://:other@two.test'), 'other');
+    assert.equal(passwordFor(first, 'redis://one.test/2'), 'secret');
+    assert.equal(passwordFor({ url: 'redis://one.test', password: 'shared' }, 'redis://two.test'), 'shared');
   });
 
   it('set the client name', async (t) => {

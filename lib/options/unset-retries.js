@@ -12,6 +12,9 @@ const UNSET_RETRIES = false;
 /** Every `client.options` has these, and so has any copy of it, even through JSON. An application sets few of them. */
 const MARKS_OF_A_COPY = ['holdLimit', 'queueMaxBytes', 'reconnectDelayMax', 'waitTimeout'];
 
+/** @param {Record<string, any>} given */
+const isCopy = (given) => MARKS_OF_A_COPY.every((name) => name in given);
+
 /**
  * Tells the placeholder from a `false` that the application has set, which means no limit, as in ioredis.
  * @param {Record<string, any>} given
@@ -19,7 +22,7 @@ const MARKS_OF_A_COPY = ['holdLimit', 'queueMaxBytes', 'reconnectDelayMax', 'wai
  */
 function resolveFalseRetries(given) {
   if (given.maxRetriesPerRequest !== UNSET_RETRIES) return {};
-  return { maxRetriesPerRequest: MARKS_OF_A_COPY.every((name) => name in given) ? undefined : null };
+  return { maxRetriesPerRequest: isCopy(given) ? undefined : null };
 }
 
-module.exports = { UNSET_RETRIES, resolveFalseRetries };
+module.exports = { UNSET_RETRIES, isCopy, resolveFalseRetries };
