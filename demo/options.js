@@ -22,9 +22,9 @@ Runs three simulated jambonz apps. Their Redis master fails halfway through.
 
 If JAMBONES_REDIS_HOST or JAMBONES_REDIS_SENTINELS is set, the demo uses that
 Redis, injects no fault, and removes its keys afterwards.
-Exits with 0 if no write was lost or duplicated and every command got a reply.
-Writes that the failed master acknowledged and never replicated are shown as
-lost, but do not change the exit code.`;
+Exits with 0 if no write was lost or duplicated and every command got a reply
+or an error. Writes that the failed master acknowledged and never replicated are
+shown as lost, but do not change the exit code.`;
 
 /**
  * @param {string} name

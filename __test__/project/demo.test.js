@@ -55,7 +55,7 @@ test('--compare shows both clients side by side in 80 columns', LONG, () => {
   assert.equal(code, 0, stdout + stderr);
   assert.match(stdout, /^executed twice +0 /m);
   assert.match(stdout, /^rejected, but may have run +\d+ +0$/m);
-  assert.match(stdout, /^all apps write again after +[\d.]+ m?s +never$/m);
+  assert.match(stdout, /^on the new master after +[\d.]+ m?s +not in this run$/m);
   assert.match(stdout, /^commands without a reply +0 +[1-9][\d,]*$/m);
   const wide = stdout.split('\n').filter((line) => line.length > 80 && !/^Starting|^building/.test(line));
   assert.deepEqual(wide, []);

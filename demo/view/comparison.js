@@ -29,7 +29,7 @@ function secondLine(second, pictures) {
 /** @param {Outcome} outcome @returns {string} how long after the fault all apps wrote to the new master */
 function resumed({ accounting: { apps } }) {
   const first = apps.map(({ firstWrite }) => firstWrite ?? Number.POSITIVE_INFINITY);
-  return first.every(Number.isFinite) ? duration(Math.max(...first)) : 'never';
+  return first.every(Number.isFinite) ? duration(Math.max(...first)) : 'not in this run';
 }
 
 /**
@@ -40,7 +40,7 @@ function comparison(outcomes, stream) {
   const paint = coloursFor(stream);
   /** @type {[string, (outcome: Outcome) => string][]} */
   const questions = [
-    ['all apps write again after', resumed],
+    ['on the new master after', resumed],
     ['commands without a reply', ({ accounting, reads }) => number(accounting.unsettled + reads.unsettled)],
     ['acknowledged writes lost', ({ accounting }) => number(accounting.lost)],
     ['executed twice', ({ accounting }) => number(accounting.twice)],

@@ -43,7 +43,7 @@ function rowsOf({ accounting, reads }) {
 function notes({ accounting: { apps, lostUnreplicated }, counterError, crashed, failover, fault }) {
   const failures = apps.flatMap(({ name, failed }) =>
     Object.entries(failed).map(
-      ([code, count]) => `${title(name)}: ${number(count)} calls failed with ${code}`
+      ([code, count]) => `${title(name)}: ${number(count)} ${count === 1 ? 'command' : 'commands'} failed with ${code}`
     )
   );
   return [
@@ -68,7 +68,7 @@ function verdict({ ok, client, fault, reads, accounting: { acknowledged, lost, t
   const harm =
     lost === 0 ? 'None was lost or duplicated' : 'No replicated write was lost, none was duplicated';
   if (ok)
-    return `${who} acknowledged ${number(acknowledged)} writes. ${harm}, and every command got a reply.`;
+    return `${who} acknowledged ${number(acknowledged)} writes. ${harm}, and every command got a reply or an error.`;
   return `${who} lost ${number(lost)} writes, duplicated ${number(twice)}, and left ${number(unsettled + reads.unsettled)} commands without a reply.`;
 }
 
