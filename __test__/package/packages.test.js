@@ -130,6 +130,12 @@ describe('the tarball of the main package', () => {
     client.disconnect();
   });
 
+  it('has the descriptions of the options only in its declarations', () => {
+    const { description } = require('../../lib/options/table').SUPPORTED.host;
+    const has = (name) => fs.readFileSync(path.join(unpacked, name), 'utf8').includes(description);
+    assert.deepEqual(['index.d.ts', 'lib/redis-native.js'].map(has), [true, false]);
+  });
+
   it('gives readable stack traces', () => {
     const { Redis } = require(unpacked);
     assert.throws(

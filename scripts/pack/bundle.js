@@ -36,6 +36,19 @@ const manifestOutside = {
   }
 };
 
+/** The property `description` with its string literal. */
+const DESCRIPTION = /\bdescription:\s*(['"])(?:\\.|(?!\1).)*\1,?/g;
+
+/** Only the generator of the manual and the types reads the descriptions of the options. @type {Plugin} */
+const withoutDescriptions = {
+  name: 'the descriptions of the options are left out',
+  setup({ onLoad }) {
+    onLoad({ filter: /lib\/options\/table\.js$/ }, ({ path: file }) => ({
+      contents: fs.readFileSync(file, 'utf8').replace(DESCRIPTION, '')
+    }));
+  }
+};
+
 /**
  * The command finds the modules of the library where an app does. They are marked by a fragment behind the
  * file that has them, which `takeParts` makes into what Node understands.
@@ -120,7 +133,7 @@ async function bundle(folder) {
     minify: true
   });
   const parts = Array.from(used, (name) => `exports['${name}'] = () => require('./${name}');`);
-  const library = await bundled(parts.join('\n'), [], { minifySyntax: true });
+  const library = await bundled(parts.join('\n'), [withoutDescriptions], { minifySyntax: true });
   /** @type {Record<string, string>} */
   const files = {
     [COMMAND]: command,
