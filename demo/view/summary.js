@@ -43,7 +43,8 @@ function rowsOf({ accounting, reads }) {
 function notes({ accounting: { apps, lostUnreplicated }, counterError, crashed, failover, fault }) {
   const failures = apps.flatMap(({ name, failed }) =>
     Object.entries(failed).map(
-      ([code, count]) => `${title(name)}: ${number(count)} ${count === 1 ? 'command' : 'commands'} failed with ${code}`
+      ([code, count]) =>
+        `${title(name)}: ${number(count)} ${count === 1 ? 'command' : 'commands'} failed with ${code}`
     )
   );
   return [
