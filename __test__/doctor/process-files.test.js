@@ -289,12 +289,7 @@ describe('the files that a process names', { skip: needsLinux, timeout: 600_000 
 
   it('a named pipe as dump.pm2 is named, and does not stop plain doctor', async (t) => {
     const pipe = makePipe('dump.pm2');
-    // Every doctor on this machine sees the process, and one of an earlier version waits until the pipe is closed.
-    const descriptor = fs.openSync(pipe, 'r+');
-    t.after(() => {
-      fs.rmSync(pipe);
-      fs.closeSync(descriptor);
-    });
+    t.after(() => fs.rmSync(pipe));
 
     const env = { ...complete, name: 'app', pm_id: '0', PM2_DUMP_FILE_PATH: pipe };
     await startProcess(t, [], { env });

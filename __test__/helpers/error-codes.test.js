@@ -22,7 +22,7 @@ const CREATE = ['createHash', 'h', { a: 1 }];
 const POP = ['retrieveFromSortedSet', 'q'];
 
 for (const [code, refuseWrites] of Object.entries(REFUSALS)) {
-  it(`on Redis 6.2, the helpers' scripts fail with the code ${code}, and an app's script as before`, async (t) => {
+  it(`on Redis 6.2, the helpers' scripts fail with the code ${code}, and an app's script keeps its own error`, async (t) => {
     const { binary, skip } = await namedServer('redis-6.2');
     if (skip) return t.skip(skip);
     const server = await redisFor(t, { binary, args: ['save 3600 1'] });
