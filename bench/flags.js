@@ -29,14 +29,14 @@ rewrites its tables (about ten minutes). Partial runs only print their results.
   --node MAJOR     use this version of Node.js, installed if necessary (default 24)
   --check          exit with 1 if a ratio is over 20 % worse than in earlier full
                    runs, if there is no such run to compare with, or if a
-                   waitReplicas case misses its target
+                   burst or a waitReplicas case misses its target
   --history FILE   where full runs record their ratios
                    (default target/bench-history.json)
   --write          rewrite docs/performance even after a partial run
 
 Example ids: call-sentinel@200-60k, prompt@200-213k, write-sentinel-tls-incr@1,
-wait-near, get64@100, background, updateCallStatus@50, listCalls-rtt, memory-in-flight,
-loading, observers, growth-clients, extreme-clients.`;
+wait-near, get64@100, burst-tls, background, updateCallStatus@50, listCalls-rtt,
+memory-in-flight, loading, observers, growth-clients, extreme-clients.`;
 
 /** @param {string} line such as 24 */
 function versionOf(line) {

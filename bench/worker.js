@@ -7,6 +7,7 @@ const { connect } = require('./clients');
 const { openLibrary } = require('./clients/connect');
 const { helperOperation } = require('./helpers/concurrent');
 const { SINGLE } = require('./helpers/single');
+const { measureBursts } = require('./measure/bursts');
 const { measurePaced } = require('./measure/paced');
 const { measureSingle } = require('./measure/single');
 const { measureSlice } = require('./measure/slice');
@@ -45,6 +46,7 @@ serve({
     if (operation.bytes >= HEAVY_BYTES) globalThis.gc?.();
     return sample;
   },
+  bursts: async ({ operation, ...load }) => measureBursts(await operationOf(operation), load),
   paced: async ({ operation, ...load }) => measurePaced(await operationOf(operation), load),
   single: ({ name }) => measureSingle(SINGLE[name], subject),
   'memory-in-flight': () => memory.inFlight(subject),

@@ -35,6 +35,12 @@ it('bench measures cached prompts with both libraries, and without Redis', () =>
     assert.match(stdout, new RegExp(`^ +${client} +[\\d.]+ +[\\d.]+ +[\\d.]+x `, 'm'));
 });
 
+it('bench measures a burst of writes with and without TLS', () => {
+  const { status, stdout, stderr } = bench('--quick --only ^burst');
+  assert.equal(status, 0, stdout + stderr);
+  assert.equal(stdout.match(/^ +with(out)? TLS +[\d.]+ +[\d.]+ +[\d.]+x +[\d.]+x$/gm).length, 2);
+});
+
 it('bench compares commands with redis-benchmark, but does not count it as a client', () => {
   const { status, stdout, stderr } = bench('--quick --only ^(get64|hgetall)@100$');
   assert.equal(status, 0, stdout + stderr);
