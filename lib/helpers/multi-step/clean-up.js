@@ -5,7 +5,10 @@ const { clearTimeout, setTimeout } = require('../../clock');
 
 /** A healthy server on a local network replies well within this time. */
 const MAX_WAIT_MS = 100;
-/** While the client holds the write, the next read of its key waits too. */
+/**
+ * While the client holds the write, the next read of its key waits too. The write does not outlast a failover either,
+ * because it could then remove an entry that another app has renewed.
+ */
 const DEADLINE_MS = 500;
 
 /**

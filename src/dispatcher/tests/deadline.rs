@@ -195,3 +195,16 @@ fn the_session_keeps_checking_while_a_command_awaits_its_reply() {
     harness.reply(":1\r\n");
     assert_eq!(harness.client.idle(), Idle::Full);
 }
+
+#[test]
+fn a_clean_up_that_expires_in_a_failover_is_not_reported_as_a_rejected_command() {
+    for (flags, count) in [(INCR, 1), (INCR | Flags::OPTIONAL, 0)] {
+        let mut harness = Harness::following();
+        harness.client.direct(Directive::Gate(Gate::Reads));
+        harness.timeout = 500;
+        harness.submit(&[("hdel h f", flags | Flags::USER_TIMEOUT)]);
+        harness.tick(1000);
+        assert_ne!(harness.settled(), "");
+        assert_eq!(harness.client.load().counters.expired, count);
+    }
+}
