@@ -42,4 +42,4 @@ function pipelined(client, lists, size, queue, inFlight = 1) {
   });
 }
 
-module.exports = { pipelined };
+module.exports = { pipelined, slices };
