@@ -22,7 +22,7 @@ pub(super) type Attempt = (Generation, Purpose, Result<(Connection, Replication)
 
 /// A connection that is not attached yet.
 pub(super) enum DialState {
-    Pending(AbortHandle),
+    Pending(AbortHandle, Address, Purpose),
     Ready(Arc<Connection>, Replication, Purpose),
 }
 
@@ -43,11 +43,12 @@ impl Driver {
             self.prepare_check();
         }
 
+        let target = node.clone();
         let attempt = self.attempts.spawn(async move {
-            let connecting = connect(&config, &client, node, generation, purpose);
+            let connecting = connect(&config, &client, target, generation, purpose);
             (generation, purpose, contain_task(Box::pin(connecting)).await)
         });
-        self.dials.insert(generation, DialState::Pending(attempt));
+        self.dials.insert(generation, DialState::Pending(attempt, node, purpose));
     }
 
     /// Converts the result to an input. Returns `None` and drops the connection if the attempt was cancelled meanwhile.
@@ -72,7 +73,7 @@ impl Driver {
     }
 
     pub(super) fn cancel(&mut self, generation: Generation) {
-        if let Some(DialState::Pending(task)) = self.dials.remove(&generation) {
+        if let Some(DialState::Pending(task, ..)) = self.dials.remove(&generation) {
             task.abort();
         }
     }
