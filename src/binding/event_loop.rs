@@ -21,7 +21,7 @@ use std::sync::Arc;
 /// Other runtimes export functions with the names of libuv's, but cannot run the poller. Bun ends the process when one
 /// is called (oven-sh/bun#18546). Deno frees the handle of an async cleanup hook when the hook returns, so removing the
 /// hook, as Node-API requires, would free it twice.
-fn is_other_runtime(env: Env) -> bool {
+pub(super) fn is_other_runtime(env: Env) -> bool {
     let has = |name| env.get_global().and_then(|global| global.has_named_property(name));
     ["Bun", "Deno"].into_iter().any(|name| has(name).unwrap_or(false))
 }
@@ -189,11 +189,11 @@ impl Registration {
     /// Reads replies, lets JavaScript settle them, and sends the commands that it has collected meanwhile.
     fn serve(&self) {
         let Some(exchange) = self.exchange.upgrade() else { return };
-        exchange.begin_callback();
+        exchange.batches.begin_callback();
         if self.receive() {
             self.settle(&exchange);
         }
-        let submitted = catch_unwind(AssertUnwindSafe(|| exchange.submit_collected()));
+        let submitted = catch_unwind(AssertUnwindSafe(|| exchange.batches.submit_collected()));
         if !matches!(submitted, Ok(Ok(()))) {
             exchange.fail("a batch of commands could not be submitted");
             self.settle(&exchange);

@@ -8,6 +8,8 @@ use std::ops::{Deref, DerefMut};
 
 /// A thread that holds a mutex must not lock one of a lower rank. Mutexes of the same rank belong to different clients.
 pub mod rank {
+    #[cfg(feature = "binding")]
+    pub const OFFER: u8 = 0;
     pub const INBOX: u8 = 1;
     pub const DISPATCHER: u8 = 2;
     pub const OUTBOX: u8 = 3;
