@@ -91,6 +91,7 @@ function requestGenerator(random) {
   const special = [
     () => [request('command', pick(scripts)())],
     () => [request('pipeline', ...some([...plain, ...scripts]))],
+    () => [request('pipeline', ['brpoplpush', list(), list(), 0.02], ...some(plain))],
     () => [request('transaction', ...some(plain))],
     () => [
       random(2)
