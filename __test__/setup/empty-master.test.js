@@ -125,6 +125,21 @@ it('servers.sh install with systemd', { skip: noSite }, async (t) => {
     await assertRefused(site, /lost its installation/, `./servers.sh install ${MASTER}`);
   });
 
+  await check('keeps the replicas from a master that was installed by hand without data', async () => {
+    const byHand = (host) =>
+      `tar -C ${host} -cf - . | ssh ${host} 'cd $(mktemp -d) && tar -xf - && sh server.sh install'`;
+    await site.sh(loseData);
+    await assertRefused(site, /it has lost its data.*recovery\.md/, byHand(MASTER));
+
+    // A server without its installation cannot tell that the deployment is not new.
+    await site.sh(`ssh ${MASTER} rm -r ${INSTALLED}; ${byHand(MASTER)}; cli -h ${MASTER} set later write`);
+    for (const command of [byHand(SECOND), './servers.sh install'])
+      assert.match(await site.sh(command, 1), /has started without data.*recovery\.md/);
+
+    await site.sh(`cli -h ${MASTER} del later; ./servers.sh stop`);
+    await assertRefused(site, NEWER_DATA);
+  });
+
   await t.test('enables the start at boot as the last step of recovery.md', async () => {
     const step = (heading, index = 0) => blocksOf('recovery.md', heading)[index];
     // The indentation keeps the page's `cd` and `cli` out of the operator's own shell.

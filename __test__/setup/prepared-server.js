@@ -34,6 +34,12 @@ const snapshot = (offset) =>
     .map(([name, value]) => `[offset 9] AUX FIELD ${name} = '${value}'\n`)
     .join('');
 
+/** What redis-check-rdb also prints for a snapshot that has keys. */
+const KEYS = '[offset 82] Selecting DB ID 0\n';
+
+/** The fields of INFO on a master that has started without keys, and has had no replica since. */
+const STARTED_EMPTY = { loading: 0, role: 'master', master_repl_offset: 0 };
+
 /** @returns {string} the reply to INFO */
 const info = (fields) =>
   Object.entries(fields)
@@ -152,4 +158,17 @@ class PreparedServer {
   }
 }
 
-module.exports = { APPEND_ONLY, GNU, NODE, NOW, PreparedServer, REPLICA, SENTINEL, info, pairs, snapshot };
+module.exports = {
+  APPEND_ONLY,
+  GNU,
+  KEYS,
+  NODE,
+  NOW,
+  PreparedServer,
+  REPLICA,
+  SENTINEL,
+  STARTED_EMPTY,
+  info,
+  pairs,
+  snapshot
+};
