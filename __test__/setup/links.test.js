@@ -119,12 +119,12 @@ it('setup --replace does not overwrite a certificate that another server uses', 
   await assertRefused(folder, /same file as 127\.0\.0\.41\/redis/, ['--replace', HOSTS[1], '127.0.0.44']);
 });
 
-it('an app.env that is a link to plain.env gets the variables for TLS, also with export', () => {
+it('an app.env that is a link gets the variables for TLS, also with export', () => {
   const cwd = temporaryFolder('migrated-');
   const servers = HOSTS.map((host) => ({ host, port: 1, sentinelPort: 2, folder: host }));
   const files = filesOf({ servers, old: { host: '127.0.0.1', port: 1, modules: [] } });
-  writeFiles({ ...files, 'plain.env': files['app.env'] }, cwd);
-  link({ cwd }, 'app.env', 'plain.env');
+  writeFiles({ ...files, 'shared.env': files['app.env'] }, cwd);
+  link({ cwd }, 'app.env', 'shared.env');
 
   process.chdir(cwd);
   new DeploymentFolder().record({ master: servers[0], isTlsOnly: true });

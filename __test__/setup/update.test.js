@@ -150,8 +150,7 @@ describe('setup and the bytes of a file', () => {
     const options = optionsFor(commit, CURRENT);
     it(`converts the line ends of the deployment's files: ${commit.slice(0, 7)}`, options, async () => {
       const folder = folderOf({ commit });
-      for (const name of ['proxies', 'plain.env', 'tls.env', `${HOSTS[0]}/revisions`])
-        write(folder, name, '# a\n');
+      for (const name of ['proxies', 'tls.env', `${HOSTS[0]}/revisions`]) write(folder, name, '# a\n');
       assert.equal((await folder.setup('--update')).code, 0);
       const before = folder.contents();
       folder.edit(/^(?!\.gitignore|.*42)/, fromWindows);
@@ -260,8 +259,8 @@ describe('setup and a damaged source', () => {
     'app.env',
     ...longOnly(`${HOSTS[2]}/sentinel/sentinel.conf`, `${HOSTS[2]}/compose.yaml`, 'operator.env')
   ];
-  it('names the encoding of a file in UTF-16', () =>
-    assertEachRefused(SETTINGS.map((name) => [name, toUtf16, 'is in UTF-16'])));
+  it('names a file in UTF-16', () =>
+    assertEachRefused(SETTINGS.map((name) => [name, toUtf16, 'is not text in UTF-8'])));
 
   it('names a file above the size limit', () =>
     assertEachRefused(SETTINGS.map((name) => [name, overLimit, 'is larger than 1 MiB'])));

@@ -11,7 +11,6 @@ const { TLS_ABOVE } = require('../facts/migration-progress');
 const { assignmentsIn, readingsOf, sentinelsIn } = require('./env-file');
 const { editFile, readFile, readJson, readScript, writeFiles } = require('./file-access');
 const { lineValue, setLines } = require('./lines');
-const { isSameFile } = require('./links');
 const { USES_PASSWORD, acceptedPassword, wordsOf } = require('./redis-conf');
 
 /** @typedef {import('../shared/types').Address} Address */
@@ -225,9 +224,6 @@ class DeploymentFolder {
     if (!this.old) return;
     this.#recordPriorities(state);
     editFile('app.env', (text) => this.#appEnv(text, state.isTlsOnly));
-    // The instructions of earlier versions keep a copy of app.env as plain.env, and restore it to undo `move tls`.
-    // If that copy exists, it must have the plain-text variables.
-    if (!isSameFile('plain.env', 'app.env')) editFile('plain.env', (text) => this.#appEnv(text, false));
   }
 
   /** @returns {number[]} the replica-priority in each server's file */

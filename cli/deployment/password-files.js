@@ -16,7 +16,7 @@ const { USES_PASSWORD, acceptedPassword, hashRuleOf, replaceWords, wordsOf } = r
 
 const OWN_USERS = [...USERS, 'peer'];
 const LOGIN_DIRECTIVES = ['masterauth', `sentinel auth-pass ${MASTER_NAME}`, 'sentinel sentinel-pass'];
-const ENV_FILES = ['app.env', 'plain.env', 'operator.env'];
+const ENV_FILES = ['app.env', 'operator.env'];
 const PASSWORD_VARIABLES = ['JAMBONES_REDIS_SENTINEL_PASSWORD', 'JAMBONES_REDIS_SENTINEL_SERVER_PASSWORD'];
 const GENERATED_PASSWORD_VARIABLES = ['REDISCLI_AUTH', 'REDIS_PASSWORD', 'SENTINEL_PASSWORD'];
 

@@ -15,16 +15,6 @@ const KEPT_BYTE = /([\uDC80-\uDCFF])/u;
 const isText = (bytes) => bytes.every((byte) => byte >= 0x09);
 
 /**
- * @param {Buffer} bytes that are not text in UTF-8
- * @returns {string} what they probably are, after "is"
- */
-function describeEncoding(bytes) {
-  // Settings are mostly ASCII, so the share of zero bytes after a byte-order mark shows the width of a character.
-  const zeros = bytes.subarray(4, 12).filter((byte) => byte === 0).length;
-  return { 4: 'in UTF-16', 6: 'in UTF-32' }[zeros] ?? 'binary, or in UTF-16';
-}
-
-/**
  * @param {Buffer} bytes
  * @returns {string}
  */
@@ -48,4 +38,4 @@ const encode = (text) =>
       )
   );
 
-module.exports = { decode, describeEncoding, encode, isText };
+module.exports = { decode, encode, isText };

@@ -17,7 +17,7 @@ const { checkSources } = require('./sources');
 const { template, withPasswords } = require('./template');
 
 /** The deployment's files that an update does not regenerate. Files that the operator has added are never changed. */
-const KEPT_FILES = ['app.env', 'operator.env', 'plain.env', 'tls.env', 'ca.crt', 'ca.key', 'proxies'];
+const KEPT_FILES = ['app.env', 'operator.env', 'tls.env', 'ca.crt', 'ca.key', 'proxies'];
 const KEPT_SERVER_FILES = [
   'compose.yaml',
   'revisions',
@@ -84,8 +84,7 @@ function regeneratedFiles(folder) {
 /**
  * Reads all that a change depends on, and throws if that is unusable. Writes nothing.
  * @param {Parameters<typeof checkSources>[1]} [change]
- * @returns {string[]} the generated files with other contents than they will get, which an earlier build or an operator
- *   has written
+ * @returns {string[]} the generated files with other contents than they will get
  */
 function inspectFolder(change) {
   const folder = new DeploymentFolder();

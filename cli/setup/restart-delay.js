@@ -1,6 +1,6 @@
 'use strict';
 
-// The compose.yaml of earlier builds restarts a crashed node at once, which erases its recent writes.
+// Adds a restart delay to a compose.yaml that lacks one. A crashed master that restarts at once erases its recent writes.
 
 const fs = require('node:fs');
 const { readFile, writeFiles } = require('../deployment/file-access');
@@ -10,7 +10,7 @@ const { startOfService } = require('./compose-file');
 const { template } = require('./template');
 
 const DELAYED_START = /^ {4}entrypoint: .*\n {4}command: .*\n/m;
-const EARLIER_START = '    command: /etc/redis/redis.conf --dir /data\n';
+const UNDELAYED_START = '    command: /etc/redis/redis.conf --dir /data\n';
 const DEFAULT_DOWN_AFTER_MS = 30_000;
 /** How much longer than down-after-milliseconds the template waits. */
 const MARGIN_SECONDS = 7;
@@ -67,7 +67,7 @@ function addToFile(file, downAfterMs) {
     .replaceAll('redis-server', program)
     .replace(/(?<=sleep )\d+/, (seconds) => String(Math.max(Number(seconds), needed)));
   const [lines] = DELAYED_START.exec(current) ?? [''];
-  if (definitionOf(text) !== definitionOf(current.replace(lines, EARLIER_START)))
+  if (definitionOf(text) !== definitionOf(current.replace(lines, UNDELAYED_START)))
     return { file, missingLines: lines.trimEnd() };
 
   writeFiles({ [file]: text.replace(/^ {4}command: \/etc\/redis\/redis\.conf .*\n/m, lines) });

@@ -69,7 +69,7 @@ function checkSources(folder, { issuesCertificates = false, changesAddress = fal
   const ofServers = servers.flatMap((server) =>
     ['compose.yaml', 'revisions'].map((name) => `${server.folder}/${name}`)
   );
-  const withAddresses = old || changesAddress ? ['tls.env', 'plain.env'] : [];
+  const withAddresses = old || changesAddress ? ['tls.env'] : [];
   // `readFile` refuses a file that is too large, or is not text.
   for (const name of ['operator.env', ...withAddresses, ...ofServers])
     if (fs.existsSync(name)) readFile(name);

@@ -7,8 +7,7 @@ const { currentFolder, inspectFolder, refresh, regenerateFiles } = require('./re
 
 /** @returns {Promise<string>} the message for the operator */
 async function update() {
-  // The scripts of an earlier build would install an outdated copy of the folder without a check. So replace
-  // them before such a copy is refused.
+  // Even an outdated copy of the folder gets the current scripts, because those refuse to install it.
   regenerateFiles(new DeploymentFolder(), inspectFolder());
   await currentFolder();
 
