@@ -107,12 +107,13 @@ it('an app that the last released build has swapped gets this version, and can s
 
   const swap =
     'npx --yes "file:$TARBALL" swap --yes --vendor "$TARBALL"; npm install; git add .; git commit -m swap';
-  const versionBy = async (page) => (await sh(app, commandsWith(page, '--version'))).trim();
+  const installedVersion = async () =>
+    (await sh(app, commandsWith('docs/installation.md', '--version'))).trim();
   await sh(app, swap, { TARBALL: oldTarball });
-  assert.equal(await versionBy('docs/installation.md'), oldVersion);
+  assert.equal(await installedVersion(), oldVersion);
 
   await sh(app, `${swap}; npm ci; node_modules/.bin/redis-native swap`, { TARBALL: tarball });
-  assert.equal(await versionBy('docs/upgrading.md'), version);
+  assert.equal(await installedVersion(), version);
   assert.deepEqual(fs.readdirSync(path.join(app, 'vendor')), [path.basename(tarball)]);
 
   await sh(app, commandsWith('MIGRATION.md', '--undo').replace('--undo', '--undo --yes'));
