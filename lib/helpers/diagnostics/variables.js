@@ -38,7 +38,7 @@ const VARIABLES = {
 };
 
 /**
- * Older versions and other jambonz programs use these names.
+ * Older jambonz apps and other jambonz programs use these names.
  * @type {Record<string, string>}
  */
 const OTHER_SPELLINGS = {
