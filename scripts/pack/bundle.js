@@ -36,15 +36,26 @@ const manifestOutside = {
   }
 };
 
-/** The property `description` with its string literal. */
-const DESCRIPTION = /\bdescription:\s*(['"])(?:\\.|(?!\1).)*\1,?/g;
+/** A string literal that is the value of a property. */
+const TEXT_PROPERTY = /(\w+):\s+(['"])(?:\\.|(?!\2).)*\2/g;
+
+/** @type {Record<string, (source: string) => string>} by file of lib/options */
+const DESCRIPTION_REMOVERS = {
+  'table.js': (source) =>
+    source.replace(TEXT_PROPERTY, (property, name) => (name === 'description' ? `${name}: ''` : property)),
+  // The client's errors quote the reasons in REJECTED.
+  'tls-table.js': (source) =>
+    source.replace(/^const (?:SUPPORTED|IGNORED) = \{$.+?^\};$/gms, (table) =>
+      table.replace(TEXT_PROPERTY, "$1: ''")
+    )
+};
 
 /** Only the generator of the manual and the types reads the descriptions of the options. @type {Plugin} */
 const withoutDescriptions = {
   name: 'the descriptions of the options are left out',
   setup({ onLoad }) {
-    onLoad({ filter: /lib\/options\/table\.js$/ }, ({ path: file }) => ({
-      contents: fs.readFileSync(file, 'utf8').replace(DESCRIPTION, '')
+    onLoad({ filter: /lib\/options\/(tls-)?table\.js$/ }, ({ path: file }) => ({
+      contents: DESCRIPTION_REMOVERS[path.basename(file)](fs.readFileSync(file, 'utf8'))
     }));
   }
 };
@@ -109,6 +120,13 @@ const compileAtOnce = (code) =>
     '__commonJS({ "$1": (function$2) })'
   );
 
+/**
+ * Node.js prints the line of an uncaught error, so the lines stay short.
+ * @param {string} code
+ */
+const withoutWhitespace = (code) =>
+  require('esbuild').transformSync(code, { minifyWhitespace: true, lineLimit: 400 }).code;
+
 /** Before version 16, Node.js cannot read the library, which would throw this error itself. */
 const TOO_OLD = `if (parseInt(process.versions.node, 10) < 16) throw Object.assign(
   new Error('@jambonz/redis-native cannot be loaded: it needs Node.js ${engines.node}, and this is ' + process.version),
@@ -138,7 +156,7 @@ async function bundle(folder) {
   const files = {
     [COMMAND]: command,
     [READER.published]: await bundled(`require('./${READER.source}');`, [], { minify: true }),
-    [LIBRARY]: compileAtOnce(library),
+    [LIBRARY]: withoutWhitespace(compileAtOnce(library)),
     ...Object.fromEntries(PUBLIC.map((name) => [name, publicFile(name)])),
     ...Object.fromEntries(COPIED.map((name) => [name, fs.readFileSync(path.join(ROOT, name), 'utf8')]))
   };
