@@ -151,7 +151,7 @@ describe('the types', () => {
     const library = files.map((file) => source(`lib/${file}`)).join('\n');
     const failures = [...library.matchAll(/'(ERR_\w+)',\s+'(?:no|maybe)'/g)];
     const thrown = [...library.matchAll(/new CommandError\([^;]*?'(ERR_\w+)'/g)];
-    // Programs that were written for the first version may name this one.
+    // The declarations also have this code, which the client never reports.
     const codes = ['ERR_REDIS_CURSOR_LOST', ...[...failures, ...thrown].map(([, code]) => code)];
     assert.deepEqual(unionNamed('CommandErrorCode'), [...new Set(codes)].sort());
     assert.deepEqual(
