@@ -322,6 +322,17 @@ describe('connection options', () => {
     assert.deepEqual([client.options.url, client.duplicate().options.url], [url, url]);
   });
 
+  it('keep the TLS of url in a copy that sends its password to the same server', () => {
+    const client = new Redis({ url: 'rediss://:secret@redis.test:6380', lazyConnect: true });
+    const tlsOfCopies = (changes) =>
+      [client.duplicate().duplicate(changes), new Redis({ ...client.options, ...changes })].map(
+        ({ options }) => options.tls
+      );
+    assert.deepEqual(tlsOfCopies({ db: 1, tls: undefined }), [{}, {}]);
+    assert.deepEqual(tlsOfCopies({ port: 6379, tls: undefined }), [undefined, undefined]);
+    assert.deepEqual(tlsOfCopies({ tls: false }), [false, false]);
+  });
+
   it('keep the password in url from the server of another url', () => {
     const passwordFor = (options, url) =>
       new Redis({ lazyConnect: true, ...options }).duplicate().duplicate({ url }).options.password;
