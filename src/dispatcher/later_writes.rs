@@ -15,8 +15,9 @@ use crate::time::Millis;
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 
-/// A later write has another caller, who does not depend on the order. The core does not see the ticks of JavaScript.
-const SAME_TICK_MS: Millis = 5;
+/// A later write has another caller, who does not depend on the order. The core does not see the ticks of JavaScript,
+/// but a read is submitted together with the next write of its tick.
+const SAME_TICK_MS: Millis = 1;
 
 /// What a write leaves, and a read finds.
 #[derive(Hash)]
@@ -78,8 +79,11 @@ impl LaterWrites {
 
         found(name, arguments, &read_reply_after_id(reply)).into_iter().any(|content| {
             let hash = self.hasher.hash_one(content);
-            let next_write = self.writes.range((hash, read.sequence)..=(hash, u64::MAX)).next();
-            next_write.is_some_and(|(_, &at)| at <= read.submitted + SAME_TICK_MS)
+            // If a write before the read leaves the same content, the first attempt could have found it too.
+            let first_write = self.writes.range((hash, 0)..=(hash, u64::MAX)).next();
+            first_write.is_some_and(|(&(_, sequence), &at)| {
+                sequence > read.sequence && at <= read.submitted + SAME_TICK_MS
+            })
         })
     }
 }
