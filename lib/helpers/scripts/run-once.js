@@ -32,6 +32,7 @@ const {
  * @property {unknown} key
  * @property {unknown[]} args
  * @property {(isEvalRefused?: boolean) => Promise<unknown>} plain sends the same write without a record
+ * @property {Client['eval']} [send] sends the script in place of `client.eval`
  */
 
 const RECORDS_PREFIX = 'redis-native:results:';
@@ -100,11 +101,11 @@ class Records {
    * @returns {Promise<unknown>}
    */
   async #runScript(client, script, write) {
-    const { key, args, plain } = write;
+    const { key, args, plain, send = client.eval } = write;
     const [records, slot, number] = [this.#key, this.#takeSlot(), ++this.#lastNumber];
     this.#pendingScripts++;
     try {
-      const reply = await client.eval(script, 2, key, records, args, slot, number);
+      const reply = await send.call(client, script, 2, key, records, args, slot, number);
       if (isLateCopy(reply)) return this.#runWithNewRecords(client, script, write, records);
       return this.#resultOf(reply);
     } catch (/** @type {any} */ error) {
