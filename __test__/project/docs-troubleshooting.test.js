@@ -17,12 +17,12 @@ const headings = new Set(
 /**
  * @param {string} folder
  * @param {string} extension
- * @returns {string}
+ * @returns {string} without the files of tests
  */
 function sourceOf(folder, extension) {
   return fs
     .readdirSync(path.join(ROOT, folder), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith(extension))
+    .filter((name) => name.endsWith(extension) && !/\btests\b/.test(name))
     .map((name) => fs.readFileSync(path.join(ROOT, folder, name), 'utf8'))
     .join('\n');
 }
