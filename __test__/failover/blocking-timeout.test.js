@@ -13,18 +13,19 @@ it('with blockingTimeout, pops do not fail while the confirmation of a master is
   const { master, name, sentinels } = deployment;
   await holdAnnouncement(sentinels[0], name);
 
-  const workers = ['empty', 'jobs'].map((list) => ({
+  const workers = ['empty', 'jobs', 'text'].map((list) => ({
     list,
     client: clientFor(t, { ...deployment.clientOptions, blockingTimeout: 500, blockingTimeoutGrace: 500 })
       .client
   }));
-  await Promise.all(workers.map(({ client }) => client.ping()));
+  await Promise.all(workers.map(({ client }) => client.set('text', 'is no list')));
 
   let hasMoved = false;
   const repeat = async (call) => {
     while (!hasMoved) await call();
   };
   const pop = async ({ client, list }) => {
+    if (list === 'text') return assert.rejects(client.blpop(list, 0.05), /WRONGTYPE/);
     const reply = await client.blpop(list, 0.05);
     if (reply !== null) assert.deepEqual(reply, ['jobs', 'job']);
   };
