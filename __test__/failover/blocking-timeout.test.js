@@ -25,8 +25,11 @@ it('with blockingTimeout, pops do not fail while the confirmation of a master is
     while (!hasMoved) await call();
   };
   const pop = async ({ client, list }) => {
-    if (list === 'text') return assert.rejects(client.blpop(list, 0.05), /WRONGTYPE/);
-    const reply = await client.blpop(list, 0.05);
+    const isExpected = (error) => list === 'text' && /WRONGTYPE/.test(error.message);
+    // A pop that the failover holds unsent resolves to null, whatever its key is.
+    const reply = await client
+      .blpop(list, 0.05)
+      .catch((error) => (isExpected(error) ? null : assert.fail(error)));
     if (reply !== null) assert.deepEqual(reply, ['jobs', 'job']);
   };
   await Promise.all([
