@@ -61,6 +61,28 @@ describe('concurrent WAIT commands', () => {
     assert.deepEqual(unconfirmed, Array(50).fill(0));
   });
 
+  it('none waits for the pop of a later pipeline', { timeout: 10_000 }, async (t) => {
+    const client = await connectedTo(t, await redisFor(t));
+    const replies = Promise.all(times(10, () => client.wait(0, 100)));
+    client.pipeline().blpop('jobs', 0).incr('count').exec();
+    assert.deepEqual(await replies, Array(10).fill(0));
+  });
+
+  it('only one is rejected if one connection is lost', async (t) => {
+    const server = await redisFor(t);
+    const client = await connectedTo(t, server);
+    const calls = times(20, () => client.wait(1, 0));
+    const results = Promise.allSettled(calls);
+    await pollUntil(async () => /blocked_clients:4\b/.test(await server.cli('INFO', 'clients')));
+    const [, id] = /^id=(\d+) .* flags=\w*b/m.exec(await server.cli('CLIENT', 'LIST'));
+    await server.cli('CLIENT', 'KILL', 'ID', id);
+    await assert.rejects(Promise.race(calls));
+
+    await server.cli('CONFIG', 'SET', 'repl-diskless-sync-delay', '0');
+    await (await redisFor(t)).cli('REPLICAOF', server.host, String(server.port));
+    assert.equal((await results).filter(({ value }) => value === 1).length, 19);
+  });
+
   for (const [when, end] of Object.entries({
     'at disconnect()': (client) => client.disconnect(),
     'if the connections are lost': (_, proxy) => proxy.dropConnections()

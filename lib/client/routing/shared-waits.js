@@ -11,7 +11,15 @@ const MAX_RUNNING = 4;
  * @property {string} key is equal for calls that differ only in their timeouts
  * @property {number} timeout in milliseconds, or 0 for none
  */
-/** @typedef {{timeout: number, send: () => Promise<any>, reply: Promise<any>, resolve: (reply: Promise<any>) => void}} Call */
+/**
+ * A call that waits for a shared WAIT.
+ * @typedef {object} Call
+ * @property {number} timeout
+ * @property {() => Promise<any>} send
+ * @property {Promise<any>} reply
+ * @property {(reply: Promise<any>) => void} resolve
+ * @property {Promise<any>[]} earlier the replies to the WAITs that were running at the call
+ */
 /** @typedef {{running: Set<Promise<any>>, waiting: Call[]}} Group */
 
 class SharedWaits {
@@ -25,8 +33,8 @@ class SharedWaits {
   }
 
   /**
-   * Beyond the limit, calls share one WAIT, which begins when a running one ends and has the longest of their timeouts.
-   * If the running one fails, they fail too, because their writes may be lost with its connection.
+   * Beyond the limit, calls share one WAIT, which begins when one of the running ones succeeds. If all of those fail,
+   * the calls fail too, because their writes may be lost with the server.
    * @template T
    * @param {Question} question
    * @param {() => Promise<T>} send
@@ -43,8 +51,26 @@ class SharedWaits {
     const reply = new Promise((settle) => {
       resolve = settle;
     });
-    group.waiting.push({ timeout, send, reply, resolve });
+    group.waiting.push({ timeout, send, reply, resolve, earlier: [...group.running] });
     return reply;
+  }
+
+  /** Begins the shared WAITs at once, although that exceeds the limit. */
+  startAll() {
+    for (const [name, group] of this.#groups) this.#share(name, group, group.waiting.splice(0));
+  }
+
+  /**
+   * Sends one WAIT for these calls, with the longest of their timeouts.
+   * @param {string} name
+   * @param {Group} group
+   * @param {Call[]} calls
+   */
+  #share(name, group, calls) {
+    if (calls.length === 0) return;
+    const longest = calls.reduce((a, b) => (b.timeout > a.timeout ? b : a));
+    const shared = this.#start(name, group, longest.send);
+    for (const { resolve } of calls) resolve(shared);
   }
 
   /**
@@ -60,12 +86,13 @@ class SharedWaits {
 
     const onEnd = (/** @type {boolean} */ hasFailed) => {
       group.running.delete(reply);
-      const calls = group.waiting.splice(0);
-      if (calls.length > 0) {
-        const longest = calls.reduce((a, b) => (b.timeout > a.timeout ? b : a));
-        const shared = hasFailed ? reply : this.#start(name, group, longest.send);
-        for (const { resolve } of calls) resolve(shared);
-      }
+      const isDecided = (/** @type {Call} */ { earlier }) =>
+        hasFailed ? !earlier.some((other) => group.running.has(other)) : earlier.includes(reply);
+      const calls = group.waiting.filter(isDecided);
+      group.waiting = group.waiting.filter((call) => !isDecided(call));
+
+      if (hasFailed) for (const { resolve } of calls) resolve(reply);
+      else this.#share(name, group, calls);
       if (group.running.size === 0) this.#groups.delete(name);
     };
     reply.then(
