@@ -2,6 +2,7 @@
 
 const { execSync } = require('node:child_process');
 const fs = require('node:fs');
+const os = require('node:os');
 const path = require('node:path');
 const { gitOutput } = require('../../scripts/common/git');
 const { ROOT } = require('../../scripts/common/root');
@@ -74,6 +75,17 @@ function buildOf(commit) {
   return builds.get(commit);
 }
 
+/** The openssl of an earlier build would spend most of its time reading the system's CA certificates. */
+function withoutSystemCas(create) {
+  const { env } = process;
+  process.env = { ...env, SSL_CERT_FILE: os.devNull };
+  try {
+    return create();
+  } finally {
+    process.env = env;
+  }
+}
+
 /** Creating the certificates is slow, so folders with the same commit and options get the same files. */
 const generated = new Map();
 
@@ -81,7 +93,8 @@ function filesAt(commit, { hosts, compose }) {
   const { serversOf } = require(path.join(buildOf(commit), 'cli/setup/addresses'));
   const { filesOf } = require(path.join(buildOf(commit), 'cli/setup/files'));
   const key = JSON.stringify([commit, hosts, compose]);
-  if (!generated.has(key)) generated.set(key, filesOf({ servers: serversOf(hosts), compose }));
+  const create = () => filesOf({ servers: serversOf(hosts), compose });
+  if (!generated.has(key)) generated.set(key, withoutSystemCas(create));
   return generated.get(key);
 }
 

@@ -31,6 +31,8 @@ function issue(name, extensions, ca) {
   const signing = ca ? `-CA ca.crt -CAkey ca.key -days ${SERVER_DAYS}` : `-signkey key -days ${CA_DAYS}`;
 
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'redis-native-'));
+  // Otherwise openssl would spend most of its time reading the system's CA certificates.
+  const env = { ...process.env, SSL_CERT_FILE: os.devNull };
   try {
     for (const [file, text] of Object.entries(inputs)) fs.writeFileSync(path.join(folder, file), text);
     for (const command of [
@@ -38,7 +40,7 @@ function issue(name, extensions, ca) {
       `x509 -req -in request -sha256 ${signing} -set_serial 0x${randomBytes(16).toString('hex')} ` +
         '-extfile config -extensions v3 -out crt'
     ]) {
-      const { status, error, stderr } = spawnSync('openssl', command.split(' '), { cwd: folder });
+      const { status, error, stderr } = spawnSync('openssl', command.split(' '), { cwd: folder, env });
       if (error)
         throw new CommandLineError(`Install openssl, which creates the certificates: ${error.message}`);
       if (status !== 0) throw new CommandLineError(`openssl failed to create a certificate: ${stderr}`);
