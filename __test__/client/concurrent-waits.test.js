@@ -61,12 +61,20 @@ describe('concurrent WAIT commands', () => {
     assert.deepEqual(unconfirmed, Array(50).fill(0));
   });
 
-  it('none waits for the pop of a later pipeline', { timeout: 10_000 }, async (t) => {
-    const client = await connectedTo(t, await redisFor(t));
-    const replies = Promise.all(times(10, () => client.wait(0, 100)));
-    client.pipeline().blpop('jobs', 0).incr('count').exec();
-    assert.deepEqual(await replies, Array(10).fill(0));
-  });
+  for (const [what, command, channels] of [
+    ['the pop of a later pipeline', ['blpop', 'jobs', 0], 'allchannels'],
+    ['the endless WAIT of a later pipeline', ['wait', 1, 0], 'allchannels'],
+    ['a later pop if the ACL denies channels', ['blpop', 'jobs', 0], 'resetchannels']
+  ]) {
+    it(`none waits for ${what}`, { timeout: 30_000 }, async (t) => {
+      const server = await redisFor(t);
+      await server.cli('ACL', 'SETUSER', 'default', channels);
+      const client = await connectedTo(t, server);
+      const replies = Promise.all(times(10, () => client.wait(0, 100)));
+      client.pipeline([command, ['incr', 'count']]).exec();
+      assert.deepEqual(await replies, Array(10).fill(0));
+    });
+  }
 
   it('only one is rejected if one connection is lost', async (t) => {
     const server = await redisFor(t);

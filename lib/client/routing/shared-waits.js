@@ -28,8 +28,7 @@ class SharedWaits {
 
   /** @returns {Promise<unknown>[]} the replies to the shared WAITs that have yet to begin */
   unsentReplies() {
-    const calls = [...this.#groups.values()].flatMap(({ waiting }) => waiting.slice(0, 1));
-    return calls.map(({ reply }) => reply);
+    return [...this.#groups.values()].flatMap(({ waiting }) => waiting.map(({ reply }) => reply));
   }
 
   /**
