@@ -111,13 +111,14 @@ async function bundled(contents, plugins, style) {
 
 /**
  * Puts each module's function in parentheses, which makes V8 compile it at once. Otherwise V8 would parse it
- * twice, because all modules run when the file is loaded.
+ * twice, because all modules run when the file is loaded. The function is not named after its source file, which the
+ * package lacks.
  * @param {string} code
  */
 const compileAtOnce = (code) =>
   code.replace(
-    /__commonJS\(\{ "([^"]+)"(\([^)]*\) \{\n[\s\S]*?\n\}) \}\)/g,
-    '__commonJS({ "$1": (function$2) })'
+    /__commonJS\(\{ "[^"]+"(\([^)]*\) \{\n[\s\S]*?\n\}) \}\)/g,
+    '__commonJS({ load: (function$1) })'
   );
 
 /**
