@@ -23,7 +23,9 @@ describe('concurrent WAIT commands', () => {
     calls: (client) => client.wait(1, 100),
     'calls with different timeouts': (client, i) => client.wait(1, 100 + i),
     'pipelines that end with WAIT': async (client, i) =>
-      (await client.pipeline().set('k', i).wait(1, 100).exec())[1][1]
+      (await client.pipeline().set('k', i).wait(1, 100).exec())[1][1],
+    'pipelines that also have an endless WAIT in their middle': async (client, i) =>
+      (await client.pipeline().wait(0, 0).set('k', i).wait(1, 100).exec())[2][1]
   })) {
     it(`${what} open few connections, and end before quit()`, async (t) => {
       const server = await redisFor(t);
