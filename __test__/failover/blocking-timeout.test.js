@@ -19,6 +19,7 @@ it('with blockingTimeout, pops do not fail while the confirmation of a master is
       .client
   }));
   await Promise.all(workers.map(({ client }) => client.set('text', 'is no list')));
+  await assert.rejects(workers[2].client.blpop('text', 0.05), /WRONGTYPE/);
 
   let hasMoved = false;
   const repeat = async (call) => {
