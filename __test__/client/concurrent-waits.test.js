@@ -5,6 +5,7 @@
 
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
+const { untilBlockedIn } = require('../support/blocked-client');
 const { clientFor, proxiesFor, redisFor, sentinelsFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
@@ -84,8 +85,7 @@ describe('concurrent WAIT commands', () => {
     const calls = times(20, () => client.wait(1, 0));
     const results = Promise.allSettled(calls);
     await pollUntil(async () => /blocked_clients:4\b/.test(await server.cli('INFO', 'clients')));
-    const [, id] = /^id=(\d+) .* flags=\w*b/m.exec(await server.cli('CLIENT', 'LIST'));
-    await server.cli('CLIENT', 'KILL', 'ID', id);
+    await server.cli('CLIENT', 'KILL', 'ID', await untilBlockedIn(server, 'wait'));
     await assert.rejects(Promise.race(calls));
 
     await server.cli('CONFIG', 'SET', 'repl-diskless-sync-delay', '0');
