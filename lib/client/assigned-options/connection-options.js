@@ -123,7 +123,7 @@ class ConnectionOptions {
     this.#socketTimeout = options.socketTimeout;
     // `open()` applies the options of a lazy or closed client.
     if (lifecycle.status === 'wait' || lifecycle.isClosing) return;
-    const { isInFirstAttempt, isPostponed } = router.main;
+    const { isPending: isInFirstAttempt, isPostponed } = router.main.firstAttempt;
     if (willReconnect || !isInFirstAttempt) this.#firstTls.clear();
     // The first attempt has begun with the options of its time, so its connection is not replaced. But one that the
     // addon has opened in a long first tick must not stay in plain text.
