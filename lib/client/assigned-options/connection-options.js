@@ -34,7 +34,7 @@ const TLS_OPTIONS = /** @type {const} */ (['tls', 'sentinelTLS']);
 
 /** The deepest values are as in `tls.key[0].pem`. */
 const MAX_DEPTH = 3;
-/** If the first tick lasts longer than this, the addon connects by itself. */
+/** When commands have waited this long in the addon for the end of the first tick, it connects by itself. */
 const LONG_TICK_MS = 100;
 /** A listener may assign a new value at each reconnection. This pause keeps it from causing the next one. */
 const REPLACEMENT_PAUSE_MS = 1000;
@@ -90,7 +90,8 @@ class ConnectionOptions {
   }
 
   /**
-   * Opens the main connection. As in ioredis, it uses the options that the client has at the end of this tick.
+   * Opens the main connection. As in ioredis, it uses the options that the client has at the end of this tick, but
+   * the present content of its TLS settings.
    * @param {import('../../connection/connection').Connection} main was created with the present options
    */
   open(main) {
@@ -101,11 +102,11 @@ class ConnectionOptions {
     this.#withoutTls = TLS_OPTIONS.filter((name) => !options[name]);
     this.#firstTls = new Map(TLS_OPTIONS.map((name) => [options[name], copyTls(options[name])]));
 
-    // If a password could leave in plain text, the addon waits for the end of the tick, however late that is.
+    // If a password could leave in plain text, the addon waits as long as the commands can afford.
     const { password, tls, sentinelPassword, sentinelTLS } = options;
     const mayExposePassword = (password && !tls) || (sentinelPassword && !sentinelTLS);
-    if (!mayExposePassword)
-      main.native.postponeConnect(Math.min(deadlinesOf(options).refused / 2, LONG_TICK_MS));
+    const affordable = deadlinesOf(options).refused / 2;
+    main.native.postponeConnect(mayExposePassword ? affordable : Math.min(affordable, LONG_TICK_MS));
 
     main.openAfterTick(() => {
       this.#reconfigure(targetOf(options), false);
@@ -141,6 +142,8 @@ class ConnectionOptions {
   /** @param {TlsOption} name @returns {any} the settings for the next connection */
   tlsOf(name) {
     const given = this.#core.options[name];
+    // With Sentinels, ioredis reads `tls` only after one of them has replied.
+    if (name === 'tls' && this.#fixed.sentinels) return copyTls(given);
     return this.#firstTls.get(given) ?? copyTls(given);
   }
 
