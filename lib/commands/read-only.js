@@ -45,8 +45,8 @@ const TAKES_KEY = new Set(['memory', 'object', 'xinfo']);
 const lower = (word) => String(word ?? '').toLowerCase();
 
 /**
- * The ID `$` means entries that arrive after the command, so a retry would miss those that arrived in
- * between.
+ * The ID `$` means entries that arrive after the command, so a retry misses those that arrived in
+ * between. `lib/client/handlers/blocking.js` still retries a blocking XREAD with `$`, as ioredis does.
  * @param {Arguments} args
  */
 function readsFromFixedId(args) {
