@@ -36,7 +36,14 @@ const WITHOUT_MEMBERS = ['RedisOptions'];
 /** Each member of these declarations gets an anchor, such as `redis-quit`. */
 const WITH_ANCHORS = ['Helpers', 'Redis'];
 /** Other pages describe these declarations, so they get no section. */
-const WITHOUT_SECTION = ['ClientOptions', 'TlsOptions', 'Cluster'];
+const WITHOUT_SECTION = [
+  'ClientOptions',
+  'OptionsArgument',
+  'SentinelEntry',
+  'SentinelList',
+  'TlsOptions',
+  'Cluster'
+];
 /**
  * The page only names these members, because the documentation of ioredis and Node.js describes them.
  * @type {Record<string, RegExp>}
@@ -66,7 +73,11 @@ const OMITTED_MEMBERS =
  * The page shows the values that these members accept, instead of their declared type, which is an alias of `any`.
  * @type {Record<string, string>}
  */
-const SHOWN_SIGNATURES = { 'lua: Unchecked': 'lua: string | Buffer' };
+const SHOWN_SIGNATURES = {
+  'lua: Unchecked': 'lua: string | Buffer',
+  'numberOfKeys?: Unchecked': 'numberOfKeys?: number | null',
+  'args: Unchecked[]': 'args: Value[]'
+};
 
 const code = (/** @type {string} */ text) => `\`${text}\``;
 
@@ -103,7 +114,9 @@ function memberList(owner, members) {
   const shown = members.filter(({ signature }) => !OMITTED_MEMBERS.test(signature));
   const named = new Set(shown.map(memberName).filter((name) => onlyNamed?.test(name)));
   const items = overloads(shown.filter((member) => !named.has(memberName(member)))).map((same) => {
-    const [first, ...others] = same.map(({ signature }) => code(SHOWN_SIGNATURES[signature] ?? signature));
+    const [first, ...others] = new Set(
+      same.map(({ signature }) => code(SHOWN_SIGNATURES[signature] ?? signature))
+    );
     const signatures = [first + anchorOf(owner, same[0]), ...others].join('<br>');
     const docs = same.map(({ doc }) => doc).filter(Boolean);
     return item(signatures, docs.join(' '));
@@ -257,9 +270,19 @@ const linkPages = (text) =>
     (page) => `[${page}](${path.posix.relative('docs', page)})`
   );
 
+/**
+ * @param {string} file of declarations
+ * @returns {string} its text without the details that matter only to the compiler
+ */
+const simplified = (file) =>
+  fs
+    .readFileSync(path.join(ROOT, file), 'utf8')
+    .replace(/\bOptionsArgument(?=\)| \|)/g, 'ClientOptions')
+    .replaceAll(' = Unchecked>', '>');
+
 /** @returns {string} */
 function apiPage() {
-  const texts = Object.keys(SOURCES).map((file) => [file, fs.readFileSync(path.join(ROOT, file), 'utf8')]);
+  const texts = Object.keys(SOURCES).map((file) => [file, simplified(file)]);
   const read = readDeclarations(Object.fromEntries(texts));
   checkNames(Object.values(read).flat());
   const all = Object.entries(read).flatMap(([file, declarations]) => chapters(file, declarations));

@@ -5,3 +5,6 @@ export type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T exten
 export declare function resolvesTo<T>(): <A>(
   promise: Promise<A> & (Same<A, T> extends true ? unknown : never)
 ) => void;
+
+/** Compiles only for `never`, so that the error has the names that break a rule. */
+export type None<Names extends never> = Names;

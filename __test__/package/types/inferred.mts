@@ -3,10 +3,7 @@
 import { promisify } from 'node:util';
 import type { Pipeline, Redis } from '@jambonz/redis-native';
 import type { ChainableCommander, Redis as IORedis, RedisCommander } from 'ioredis';
-import { resolvesTo } from './assert-type.mjs';
-
-/** Compiles only for `never`, so that the error names the commands that break a rule. */
-type None<Names extends never> = Names;
+import { type None, resolvesTo } from './assert-type.mjs';
 
 type Method = (...args: never) => unknown;
 type ArgumentsOf<F> = F extends (...args: infer A) => unknown ? WithoutCallback<Required<A>> : never;

@@ -1,6 +1,7 @@
 // A program in which the options have every type that the client accepts.
 
 import createHelpers, {
+  type ClientOptions,
   type NatMap,
   Redis,
   type RedisOptions,
@@ -26,6 +27,12 @@ export const clients = [
   createHelpers(fromVariables)
 ];
 
+export const standalone = new Redis({ sentinels: null, sentinelRetryStrategy: null }).duplicate({
+  sentinels: null
+});
+export const inferred = (given: ConstructorParameters<typeof Redis>[0]): RedisOptions => given ?? {};
+export const general = (exact: ClientOptions): RedisOptions => exact;
+
 // Comparisons with values that ioredis does not have.
 export const isReplica = options.role === 'replica' || options.role === 'slave-master';
 export const isIpv6 = options.family === 'IPv6' || options.family === 6;
@@ -35,6 +42,8 @@ export const port: number = typeof options.port === 'string' ? Number(options.po
 // Options that are read.
 export const family: 0 | 4 | 6 | 'IPv4' | 'IPv6' | undefined = options.family;
 export const hosts = options.sentinels?.map(({ host }) => host?.split('.').map((part) => part.length));
+export const complete: SentinelAddress[] | undefined = options.sentinels;
+export const hostLengths = options.sentinels?.map(({ host }) => host.length);
 export const prefixes = options.keyPrefix?.split(':').map((part) => part.length);
 export const copy: RedisOptions = { ...options, db: 1 };
 export const some: Redis['options'] = { host: 'one' };
