@@ -2,15 +2,14 @@
 'use strict';
 
 const assert = require('node:assert/strict');
-const { execFile } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const createHelpers = require('../..');
 const { apiPage } = require('../../scripts/generate/api');
-const { toolScript } = require('../../scripts/common/npm-packages');
 const { withCommands } = require('../../scripts/generate/command-types');
 const { LONG } = require('../support/long-tests');
+const { typeErrors } = require('../support/type-errors');
 
 const { Redis } = createHelpers;
 const ROOT = path.join(__dirname, '../..');
@@ -18,21 +17,8 @@ const CONSUMERS = path.join(__dirname, 'types');
 const TYPES = fs.readFileSync(path.join(ROOT, 'index.d.ts'), 'utf8');
 
 /** What tsc finds fault with in the consumers, under one way of resolving modules. */
-function compile(files, flags) {
-  const args = [
-    toolScript('typescript', 'tsc'),
-    ...'--ignoreConfig --noEmit --strict --target es2023 --lib es2023,esnext.disposable --types node'.split(
-      ' '
-    ),
-    // The declarations of the package are checked, too, and not only those who use them.
-    ...['--skipLibCheck', 'false', '--resolveJsonModule'],
-    ...flags,
-    ...files.map((file) => path.join(CONSUMERS, file))
-  ];
-  return new Promise((resolve) => {
-    execFile(process.execPath, args, { cwd: ROOT }, (_error, stdout) => resolve(stdout));
-  });
-}
+const compile = (files, flags) =>
+  typeErrors(ROOT, ['--resolveJsonModule', ...flags, ...files.map((file) => path.join(CONSUMERS, file))]);
 
 /** The names in quotes, of whatever kind, that a pattern's first group captures in a text. */
 function quotedIn(text, pattern) {
@@ -71,6 +57,11 @@ describe('the types', () => {
       assert.equal(await compile(files, flags), '')
     );
   }
+
+  it('match the options of ioredis with exactOptionalPropertyTypes', async () => {
+    const flags = ['--module', 'nodenext', '--exactOptionalPropertyTypes'];
+    assert.equal(await compile(['like-ioredis.mts'], flags), '');
+  });
 
   it('declare all commands: run scripts/generate/command-types.js after a change', () => {
     assert.equal(TYPES, withCommands(TYPES));
