@@ -86,8 +86,7 @@ function systemsIn(file) {
   const systems = [...files.matchAll(/^package\/redis-native\.(.+)\.node$/gm)].map(([, system]) => system);
   if (systems.length > 0) return systems;
   throw new CommandLineError(
-    `${file} contains no native addon. ` +
-      `Use the tarball of a release, or run \`npm run pack:vendor -- --alpine\` in a checkout of ${OURS}.`
+    `${file} contains no native addon. ` + `Run \`npm run pack:vendor -- --alpine\` in a checkout of ${OURS}.`
   );
 }
 
