@@ -33,7 +33,6 @@ export const hosts = [
 // Whole objects of options.
 export const current: Redis['options'][] = [options, { ...options, db: 1 }];
 export const copies: RedisOptions[] = [client.options, { ...client.options, ...options }];
-client.options = { ...client.options, keyPrefix: 'app:' };
 client.options.keyPrefix = undefined;
 export const clients = [new Redis(options), new Redis(client.options), client.duplicate(options)];
 export const overrides = (given: Parameters<Redis['duplicate']>[0]): RedisOptions => given ?? {};
