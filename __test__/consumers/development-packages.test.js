@@ -93,3 +93,15 @@ for (const [name, production] of Object.entries(MANAGERS)) {
     });
   });
 }
+
+it("swap goes by the app's own install if only a folder above it has a lock file", async () => {
+  const outer = createProject(undefined, { dependencies: { shared } });
+  await run(outer, ['npm', 'install']);
+  const app = path.join(outer, 'app');
+  fs.renameSync(
+    createProject(undefined, { dependencies: { [HELPERS]: helpers }, devDependencies: { linter } }),
+    app
+  );
+  await run(app, ['npm', 'install', '--no-package-lock']);
+  assert.match((await runCommand(['swap', app, '--yes', '--spec', ours])).stdout, /^Now run: npm install$/m);
+});
