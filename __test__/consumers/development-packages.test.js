@@ -48,7 +48,9 @@ for (const [name, production] of Object.entries(MANAGERS)) {
   }, () => {
     /** Installs an app. `swap` swaps it, and runs and returns the command that this prints. */
     async function installed(manifest, ...flags) {
-      const { command, env } = await packageManager(name);
+      const { command, env: own } = await packageManager(name);
+      // A person runs these commands. In CI, pnpm would refuse to change the lock file.
+      const env = { ...own, CI: 'false' };
       const app = createProject(undefined, manifest);
       await run(app, [...command, 'install', ...flags], env);
 
