@@ -24,15 +24,20 @@ it('all servers start after all keys have expired during a stop', { skip: noSite
   // The script sees that the master is empty only if an earlier run has started it.
   await site.sh(`./servers.sh install ${MASTER}`);
 
-  const refusal = await site.sh('./servers.sh install', 1);
-  assert.match(refusal, /10\.0\.0\.12 was not started, .* has started without data/);
-
   const [check] = /redis-check-rdb [^`]+/.exec(sectionOf('docs/recovery.md', 'If the script refuses'));
-  assert.match(
-    await site.sh(`ssh ${SECOND} 'DATA=/var/lib/redis-node; ${check}'`),
-    / 1 keys read .* 1 already expired/
-  );
-  await site.sh(`${/ssh \S+ sudo sh \S+ restart$/.exec(refusal)[0]} && ./servers.sh install`);
+  let output = await site.sh('./servers.sh install', 1);
+  // The master counts as empty until it has replicated a write, so a quick install refuses the last replica too.
+  for (const replica of [SECOND, LAST]) {
+    assert.match(output, new RegExp(`${replica} was not started, .* has started without data`));
+    assert.match(
+      await site.sh(`ssh ${replica} 'DATA=/var/lib/redis-node; ${check}'`),
+      / 1 keys read .* 1 already expired/
+    );
+    await site.sh(/ssh \S+ sudo sh \S+ restart/.exec(output)[0]);
+    output = await site.sh('./servers.sh install && echo succeeded || true');
+    if (/ succeeded$/.test(output)) break;
+  }
+  assert.match(output, / succeeded$/);
   await site.healthy();
 });
 
