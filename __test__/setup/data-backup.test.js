@@ -23,6 +23,8 @@ async function assertRoundTrip(site, master, replica) {
 async function assertAppendOnlyOptionIsRefused(site) {
   const editStart = (command) => `ssh ${FIRST} "sed -i '${command}' /etc/jambonz-redis/compose.yaml"`;
   await site.sh(`cli -h ${FIRST} set key later; ${editStart('s,--pidfile,--appendonly yes &,')}`);
+  // After a full synchronization, a replica can lag by a second.
+  await site.until(`cli -h ${SECOND} get key`, /^later$/);
   assert.match(await site.sh(RESTORE, 1), /Nothing was changed.* has --appendonly yes/);
   assert.equal(await site.sh(`cli -h ${FIRST} get key; cli -h ${SECOND} get key`), 'later later');
 
