@@ -135,7 +135,8 @@ describe('an app that leaves a failed count unhandled, as the SBCs do', () => {
           `{ name: 'sbc-${n}', cwd: ${JSON.stringify(folder)}, script: 'app.js', autorestart: false, ${settings} }`
       );
       write(home, 'ecosystem.config.js', `module.exports = { apps: [${entries.join()}] };`);
-      await pm2('start', 'ecosystem.config.js');
+      // The page starts one app at a time. If pm2 7 starts two in cluster mode together, one can get the other's node_args.
+      for (const n of apps.keys()) await pm2('start', 'ecosystem.config.js', '--only', `sbc-${n}`);
 
       const outcomes = () => apps.map(({ folder }) => outcomeIn(folder));
       await pollUntil(() => outcomes().every(Boolean), { timeout: 60_000 });
