@@ -34,7 +34,7 @@ async function interleave(contenders, measure, { rounds, warmUp, slice, failed }
     return played;
   };
   if (warmUp) await play(0);
-  for (let round = 1, repeats = 0; round <= rounds; ) {
+  for (let round = 1, repeats = 0; round <= rounds;) {
     const played = await measureRound(() => play(round), repeats < rounds);
     for (const { id, sample } of played ?? []) samples.get(id)?.push(sample);
     if (played) round++;

@@ -73,9 +73,9 @@ function setsFor(program, { seed, size, client }) {
  * @returns {Promise<{features: string[], failure: string}>} a failed run that needs each of its features
  */
 async function reduce(failed, run) {
-  for (let count = failed.features.length; count > 0; ) {
+  for (let count = failed.features.length; count > 0;) {
     const before = failed;
-    for (let at = 0; at < failed.features.length; ) {
+    for (let at = 0; at < failed.features.length;) {
       const features = failed.features.toSpliced(at, count);
       const failure = await run(features);
       if (failure === undefined) at += count;

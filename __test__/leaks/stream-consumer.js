@@ -45,7 +45,7 @@ const KINDS = {
     monitor.disconnect();
   },
   async scan({ client, goal, take }) {
-    for (let taken = 0; taken < goal; ) {
+    for (let taken = 0; taken < goal;) {
       for await (const page of client.hscanStream('large', { count: 10 })) {
         const bytes = page.reduce(
           (/** @type {number} */ sum, /** @type {string} */ text) => sum + text.length,

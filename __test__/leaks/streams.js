@@ -34,7 +34,7 @@ async function kept(connection) {
  */
 async function publish(redis, bytes, over) {
   const connection = await connectResp({ ...redis.connection, timeout: 60_000 });
-  for (let sent = 0; sent < bytes && !over.aborted; ) {
+  for (let sent = 0; sent < bytes && !over.aborted;) {
     const some = Array.from({ length: 100 }, () => connection.command('PUBLISH', 'stream', MESSAGE));
     await Promise.all(some);
     sent += some.length * MESSAGE.length;

@@ -45,7 +45,7 @@ async function startApp(t, { options }) {
 async function countDuring(apps, faults, random) {
   const sums = Object.fromEntries(KEYS.map((key) => [key, START]));
   const calls = [];
-  for (let isOver = false; !isOver; ) {
+  for (let isOver = false; !isOver;) {
     const app = apps[random(APPS)];
     if ((calls.length === 0 || random(8) === 0) && app.resetsLeft-- > 0) {
       const reset = { arrives: random(3) > 0 };

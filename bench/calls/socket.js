@@ -23,7 +23,7 @@ async function openSocket({ host, port, ca }) {
   /** @type {{left: number, resolve: () => void}[]} */
   const waiting = [];
   socket.on('data', ({ length }) => {
-    for (let rest = length; rest > 0; ) {
+    for (let rest = length; rest > 0;) {
       const taken = Math.min(rest, waiting[0].left);
       rest -= taken;
       waiting[0].left -= taken;

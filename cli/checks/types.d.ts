@@ -3,14 +3,7 @@
 export type FindingId = import('./finding-table').FindingId;
 export type Level = 'ok' | 'warning' | 'failure';
 export type Topic =
-  | 'configuration'
-  | 'sentinels'
-  | 'failover'
-  | 'access'
-  | 'tls'
-  | 'nodes'
-  | 'memory'
-  | 'time';
+  'configuration' | 'sentinels' | 'failover' | 'access' | 'tls' | 'nodes' | 'memory' | 'time';
 
 /** Text that begins a line of the report, or a command or link that has a line to itself. */
 export type Instruction = string | { toCopy: string };

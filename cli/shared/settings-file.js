@@ -61,7 +61,7 @@ function readSettingsFile(file, limitMiB = 1) {
     const deadline = performance.now() + PIPE_TIMEOUT_MS;
     const bytes = Buffer.allocUnsafe(limitMiB * MIB + 1);
 
-    for (let offset = 0; offset < bytes.length; ) {
+    for (let offset = 0; offset < bytes.length;) {
       const count = isPipe ? readPipe(descriptor, bytes, offset) : fs.readSync(descriptor, bytes, { offset });
       if (count === 0) return Buffer.from(bytes.subarray(0, offset));
 

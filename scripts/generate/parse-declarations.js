@@ -2,10 +2,8 @@
 
 // What a file of type declarations says, as data: for scripts/generate/api.js.
 
-// TypeScript 7 has its compiler's interface under this name, and no other one yet.
-const { API } = require('typescript/unstable/sync');
-const { SyntaxKind } = require('typescript/unstable/ast');
-const { createVirtualFileSystem } = require('typescript/unstable/fs');
+const { API } = require('typescript/sync');
+const { SyntaxKind } = require('typescript/ast');
 
 /** @typedef {{signature: string, doc: string}} Member */
 /**
@@ -95,15 +93,12 @@ function declarationsIn(source) {
  * @returns {Record<string, Declaration[]>}
  */
 function readDeclarations(files) {
-  const inRoot = Object.entries(files).map(([name, text]) => [`/${name}`, text]);
-  // Only what is written there counts: nothing is resolved or checked, which tsc does.
-  const compilerOptions = { noLib: true, noResolve: true, types: [] };
-  const config = JSON.stringify({ compilerOptions, files: inRoot.map(([name]) => name) });
-  const fs = createVirtualFileSystem({ ...Object.fromEntries(inRoot), '/tsconfig.json': config });
-  const api = new API({ cwd: '/', fs });
+  const api = new API({ cwd: '/' });
   try {
-    const [{ program }] = api.updateSnapshot({ openProjects: ['/tsconfig.json'] }).getProjects();
-    const read = inRoot.map(([name]) => [name.slice(1), declarationsIn(program.getSourceFile(name))]);
+    const read = Object.entries(files).map(([name, text]) => [
+      name,
+      declarationsIn(api.createSourceFile(`/${name}`, text).sourceFile)
+    ]);
     return Object.fromEntries(read);
   } finally {
     api.close();

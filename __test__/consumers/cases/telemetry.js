@@ -12,24 +12,23 @@ const { createProject, run, write } = require('../project');
 
 const NAME = '@jambonz/redis-native';
 
-/** The last of them that run on Node.js 20. */
 const SDK = {
-  '@opentelemetry/api': '1.9.1',
-  '@opentelemetry/sdk-metrics': '2.12.1',
-  '@opentelemetry/sdk-trace-base': '2.12.1'
+  '@opentelemetry/api': '1.10.0',
+  '@opentelemetry/sdk-metrics': '3.2.0',
+  '@opentelemetry/sdk-trace': '3.2.0'
 };
 
 const APP = `
 const { trace } = require('@opentelemetry/api');
 const { AggregationTemporality, InMemoryMetricExporter, MeterProvider, PeriodicExportingMetricReader } =
   require('@opentelemetry/sdk-metrics');
-const { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } = require('@opentelemetry/sdk-trace-base');
+const { TracerProvider, InMemorySpanExporter, SimpleSpanProcessor } = require('@opentelemetry/sdk-trace');
 const { instrument } = require('${NAME}/telemetry');
 const { Redis } = require('${NAME}');
 
 const spans = new InMemorySpanExporter();
 const metrics = new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE);
-const tracerProvider = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spans)] });
+const tracerProvider = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter: spans })] });
 const reader = new PeriodicExportingMetricReader({ exporter: metrics, exportIntervalMillis: 3_600_000 });
 const meterProvider = new MeterProvider({ readers: [reader] });
 
