@@ -18,7 +18,7 @@ jobs:
       contents: read
     uses: ./.github/workflows/test.yml
     with:
-      node: 24
+      node: 26
       part: lint
 
   rust:
@@ -26,7 +26,7 @@ jobs:
       contents: read
     uses: ./.github/workflows/test.yml
     with:
-      node: 24
+      node: 26
       part: rust
 
   client:
@@ -35,7 +35,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24, 26]
+        node: [24, 26]
         server: [redis-7.0]
         include:
           - { node: 24, server: redis-8.8 }
@@ -51,6 +51,6 @@ jobs:
       contents: read
     uses: ./.github/workflows/test.yml
     with:
-      # The oldest version. The nightly workflow runs these tests on 24.
-      node: 20
+      # The oldest version. The nightly workflow runs these tests on 26.
+      node: 24
       part: cli

@@ -131,14 +131,14 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     env:
-      OLDEST_RUST: "1.88"
+      OLDEST_RUST: "1.96"
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 20
+          node-version: 24
       - run: |
           rustup toolchain install "$OLDEST_RUST" --profile minimal
           rustup default "$OLDEST_RUST"
@@ -156,7 +156,7 @@ jobs:
         server: [redis-6.2, redis-7.0, redis-8.8, valkey-9.1]
     uses: ./.github/workflows/test.yml
     with:
-      node: 24
+      node: 26
       newest: true
       server: ${{ matrix.server }}
       # The repetitions choose their own servers, so one job is enough.
@@ -169,7 +169,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24, 26]
+        node: [24, 26]
     uses: ./.github/workflows/test.yml
     with:
       node: ${{ matrix.node }}

@@ -37,7 +37,7 @@ jobs:
       contents: read
     runs-on: ubuntu-24.04
     container:
-      image: rust:1.96-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --init
     timeout-minutes: 75
     env:

@@ -1,4 +1,3 @@
-// test: download:node-24
 'use strict';
 
 // `checkServerIdentity`, and the checks of a server that a client has already been connected to.
@@ -13,7 +12,6 @@ const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { clientGroup, sentinelsFor } = require('../support/fixtures');
 const { certificateChain } = require('../support/certificate-chain');
 const { nextEvent } = require('../support/next-event');
-const { runOnNode24 } = require('../support/run-on-node-24');
 const { echo, mockServerFor } = require('../support/mock-server');
 
 const { create, disconnectAll } = clientGroup();
@@ -135,7 +133,6 @@ describe('a server that was accepted is rejected', () => {
   });
 
   it('while its CA is not among the default CAs', async (t) => {
-    if (!tls.setDefaultCACertificates) return runOnNode24(__filename, t.name);
     const chain = certificateChain({}, {});
     const { open, drop } = await serve(t, chain);
     const defaults = tls.getCACertificates('default');

@@ -1,4 +1,3 @@
-// test: download:node-24
 'use strict';
 
 // Compares the client with Node's own `tls` on how options, flags, variables and changed defaults are read.
@@ -12,7 +11,6 @@ const path = require('node:path');
 const tls = require('node:tls');
 const { afterEach, describe, it } = require('node:test');
 const { promisify } = require('node:util');
-const { latestOf, nodeProgram } = require('../../scripts/downloads/node-versions');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { certificateChain } = require('../support/certificate-chain');
 const { clientGroup } = require('../support/fixtures');
@@ -65,10 +63,10 @@ async function compare(t, options, server) {
 }
 
 /** The same in a new process. `code` runs first, and has the variables `tls` and `options`. */
-async function compareInProcess(t, { options = {}, server, flags = [], env, code = '' }, program) {
+async function compareInProcess(t, { options = {}, server, flags = [], env, code = '' }) {
   const { port } = await listen(t, server);
   const args = [require.resolve('../support/compare-tls-app'), port, JSON.stringify(options), code];
-  const { stdout } = await promisify(execFile)(program, [...flags, ...args], {
+  const { stdout } = await promisify(execFile)(process.execPath, [...flags, ...args], {
     env: { ...SANITIZER_ENV, ...env }
   });
   return JSON.parse(stdout);
@@ -319,8 +317,7 @@ describe('follows tls.setDefaultCACertificates() before the first client', { con
   };
   for (const [title, [setup, expected]] of Object.entries(PROCESSES)) {
     it(title, async (t) => {
-      const program = tls.setDefaultCACertificates ? process.execPath : await nodeProgram(latestOf('24'));
-      assertBoth(await compareInProcess(t, setup, program), expected);
+      assertBoth(await compareInProcess(t, setup), expected);
     });
   }
 });

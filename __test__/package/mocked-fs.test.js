@@ -6,10 +6,8 @@ const fs = require('node:fs');
 const { it } = require('node:test');
 const { redisFor } = require('../support/fixtures');
 const { loadInContext } = require('../support/load-in-context');
-const { runOnNode24 } = require('../support/run-on-node-24');
 
 it('a client works in a test that mocks the module fs', async (t) => {
-  if (!process.getBuiltinModule) return runOnNode24(__filename, t.name);
   const { host, port } = await redisFor(t);
   // After `jest.mock('fs')`, every function of the module returns undefined.
   const mock = Object.fromEntries(

@@ -11,7 +11,7 @@ const { onlyRegistry, write } = require('../consumers/project');
 
 /**
  * An empty registry on this machine, which asks no other, until this process ends.
- * @param {string} node a program of version 22 or newer
+ * @param {string} node the program of Node.js
  * @returns {Promise<Record<'guest' | 'publisher', NodeJS.ProcessEnv>>} with these, npm knows no other registry or login
  */
 async function startVerdaccio(node) {

@@ -60,7 +60,7 @@ class ScenarioContext {
    * Returns a Node.js callback that records its arguments. Its property `called` resolves when it is called.
    */
   callback(label) {
-    const { promise, resolve } = withResolvers();
+    const { promise, resolve } = Promise.withResolvers();
     const done = (error, value) => {
       // `done(error)` and `done(error, undefined)` are recorded identically.
       this.note(label, error, value);
@@ -72,15 +72,6 @@ class ScenarioContext {
   close() {
     for (const client of this.clients) client.disconnect();
   }
-}
-
-/** Node.js 20 has no `Promise.withResolvers`. */
-function withResolvers() {
-  let resolve;
-  const promise = new Promise((done) => {
-    resolve = done;
-  });
-  return { promise, resolve };
 }
 
 exports.ScenarioContext = ScenarioContext;

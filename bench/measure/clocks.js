@@ -24,10 +24,9 @@ function mainThreadClock() {
   }
 }
 
-/** Outside Linux, only Node.js 23.9 and later report the CPU time of a thread. */
 function threadUsage() {
-  const usage = /** @type {{threadCpuUsage?: () => NodeJS.CpuUsage}} */ (process).threadCpuUsage?.();
-  return usage ? usage.user + usage.system : Number.NaN;
+  const { user, system } = process.threadCpuUsage();
+  return user + system;
 }
 
 const mainThread = mainThreadClock();

@@ -1,6 +1,5 @@
 'use strict';
 
-const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const util = require('node:util');
 const { normalizeNames } = require('../../lib/options/environment/read');
@@ -16,16 +15,7 @@ const CREDENTIALS = /^JAMBONES_REDIS_SENTINEL_(?:SERVER_)?(?:USERNAME|PASSWORD(?
  * @param {string} text
  * @returns {Record<string, string>}
  */
-function parseEnv(text) {
-  if (util.parseEnv) return /** @type {Record<string, string>} */ (util.parseEnv(text));
-  if (text === '') return {};
-
-  // Node.js before 20.12 has the parser only as an option. NODE_OPTIONS is set so that the file cannot load code.
-  // That option may need a relative path. It can open the pipe from `cat`, but not the socket of a child's input.
-  const script = 'cat | env -i NODE_OPTIONS= "$0" --env-file=dev/stdin -p "JSON.stringify(process.env)"';
-  const args = ['-c', script, process.execPath];
-  return JSON.parse(execFileSync('/bin/sh', args, { cwd: '/', input: text, encoding: 'utf8' }));
-}
+const parseEnv = (text) => /** @type {Record<string, string>} */ (util.parseEnv(text));
 
 /** @param {string} file */
 const readEnvFile = (file) => parseEnv(readSettingsFile(file).toString());

@@ -78,14 +78,6 @@ function opensslStore() {
   return [...files.flatMap(read), ...folders.flatMap(readFolder)];
 }
 
-/** For Node.js before 22.15, which does not report its CAs. */
-function findCas() {
-  const base = usesOpensslStore() ? opensslStore() : require('node:tls').rootCertificates;
-  // From this file, Node.js reads no certificate with trust settings.
-  const extra = read(variableAtStart('NODE_EXTRA_CA_CERTS'));
-  return [...base, ...extra.map((text) => text.replaceAll('TRUSTED CERTIFICATE', 'SKIPPED'))];
-}
-
 /**
  * Tests whether Node.js trusts a CA of OpenSSL's store that it does not report. A context looks up the issuer of its own
  * certificate among the default CAs, and nothing else shows whether `tls.setDefaultCACertificates` has removed them.
@@ -113,12 +105,10 @@ function isStoreInUse(store, reported) {
  * @returns {readonly string[]}
  */
 function completeCas(reported) {
-  const tls = /** @type {any} */ (require('node:tls'));
+  const tls = require('node:tls');
   const extra = tls.getCACertificates('extra');
   // A list that the application has set is reported in another order and format.
-  const isOriginal = tls.rootCertificates.every(
-    (/** @type {string} */ ca, /** @type {number} */ n) => ca === reported[n]
-  );
+  const isOriginal = tls.rootCertificates.every((ca, n) => ca === reported[n]);
   if (isOriginal) return [...new Set([...(usesOpensslStore() ? opensslStore() : reported), ...extra])];
   if (reported.length > extra.length) return reported;
   const store = opensslStore();
@@ -127,7 +117,7 @@ function completeCas(reported) {
 
 /**
  * The last result, and what Node.js reported then. Node.js also reads its files only once.
- * @type {{list: readonly string[], reported?: readonly string[]} | undefined}
+ * @type {{list: readonly string[], reported: readonly string[]} | undefined}
  */
 let last;
 
@@ -137,8 +127,8 @@ let last;
  * @returns {readonly string[]}
  */
 function defaultCaCertificates() {
-  const reported = /** @type {any} */ (require('node:tls')).getCACertificates?.('default');
-  if (!last) last = { list: reported ? completeCas(reported) : findCas(), reported };
+  const reported = require('node:tls').getCACertificates('default');
+  if (!last) last = { list: completeCas(reported), reported };
   else if (reported !== last.reported) last = { list: reported, reported };
   return last.list;
 }

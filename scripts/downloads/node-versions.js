@@ -7,7 +7,7 @@ const { npm } = require('../common/npm-packages');
 const { cached } = require('../servers/cache');
 
 /** The latest release of each major version. */
-const VERSIONS = ['20.20.2', '22.24.0', '24.24.0', '25.9.0', '26.15.1'];
+const VERSIONS = ['24.24.0', '25.9.0', '26.15.1'];
 
 /** @param {string} line such as 24 @returns {string | undefined} */
 const latestOf = (line) => VERSIONS.find((version) => version.startsWith(`${line}.`));

@@ -16,7 +16,7 @@ const block = (commands) => `\`\`\`\n${commands}\n\`\`\``;
 const SWAP = 'npx @jambonz/redis-native swap\nnpm install';
 
 const README_STEPS = [
-  "You need Node.js 20 or newer. **In an existing jambonz app,** [swap the dependency](MIGRATION.md). The app's unchanged code then loads this package under the old name.",
+  "You need Node.js 24 or newer. **In an existing jambonz app,** [swap the dependency](MIGRATION.md). The app's unchanged code then loads this package under the old name.",
   block(SWAP),
   '**In any other app,** install the package under its own name:',
   block('npm install @jambonz/redis-native')

@@ -16,7 +16,7 @@ const USAGE = `usage: node scripts/release/check-artifacts.js FILE.node|PACKAGE.
   Runs the release checks: size, glibc version and shared libraries.`;
 
 /**
- * The oldest glibc that zig supports on both architectures. Node.js 20 itself needs 2.28. A plain Debian 12 build needs
+ * The oldest glibc that zig supports on both architectures. Node.js itself needs 2.28. A plain Debian 12 build needs
  * 2.34, and fails on RHEL 8 or Debian 11.
  */
 const GLIBC_FLOOR = '2.17';

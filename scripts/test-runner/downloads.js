@@ -16,7 +16,7 @@ const DEBIAN_CPU = process.arch === 'x64' ? 'amd64' : process.arch;
 /** Includes the Kubernetes schemas and a YAML parser. */
 const KUBERNETES_VALIDATE = 'kubernetes-validate==1.37.0';
 /** Versions that the package refuses. */
-const OLD_NODES = ['14.21.3', '16.0.0', '18.0.0'];
+const OLD_NODES = ['14.21.3', '16.0.0', '18.0.0', '22.24.0'];
 
 /** @returns {Promise<string>} the folder that libfaketime is unpacked to */
 const faketime = () => unpacked('faketime', 'bookworm', [`libfaketime:${DEBIAN_CPU}`]);

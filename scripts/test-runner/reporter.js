@@ -15,8 +15,6 @@ const path = require('node:path');
 
 /** The lines go to this file descriptor, so that they do not mix with what the tests print. */
 const REPORT_FD = 3;
-/** Node.js 20 reports the tests that --test-name-pattern leaves out as skipped, with this reason. */
-const FILTERED = 'test name does not match pattern';
 /** The summary has this many characters from each end of a long message. */
 const EXCERPT_LENGTH = 300;
 
@@ -48,7 +46,6 @@ function countsOf({ type, data }, title) {
   const { skip, todo, details } = data;
   const reason = skip ?? todo;
   const none = { passed: 0, failed: 0, skips: [] };
-  if (reason === FILTERED) return undefined;
 
   if (type === 'test:fail' && !todo) {
     if (details.error?.failureType === 'subtestsFailed') return undefined;

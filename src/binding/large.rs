@@ -23,7 +23,7 @@ type CreateExternal = unsafe extern "C" fn(
     *mut bool,
 ) -> sys::napi_status;
 
-/// Available from Node.js 20.4 on, independent of the Node-API version that a binary requires.
+/// Node.js exports this function whichever Node-API version a binary requires.
 static CREATE_EXTERNAL: Lazy<Option<CreateExternal>> = Lazy::new(|| {
     #[allow(unsafe_code, reason = "Node-API is a C library")]
     // SAFETY: the type is that of Node-API's header; Node.js is never unloaded.

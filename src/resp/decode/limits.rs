@@ -2,8 +2,7 @@
 
 use std::fmt;
 
-/// The size of a whole reply, which is the largest Buffer of Node.js 20. A larger reply is discarded, and its caller
-/// gets an error.
+/// The size of a whole reply. A larger reply is discarded, and its caller gets an error.
 pub(super) const MAX_REPLY_BYTES: usize =
     if cfg!(test) { 1 << 20 } else { 4 * 1024 * 1024 * 1024 - 1 };
 /// The number of elements in a whole reply; a larger one is discarded, too. Each element may cost JavaScript 40 bytes,
