@@ -39,7 +39,9 @@ impl<'a> SetupConnection<'a> {
             (name.as_text(), value.as_text()) == (Some("role"), Some("replica"))
         };
         Ok(match self.ask(&[redis::cmd("hello")]).await?.first() {
-            Some(Reply::Array(items)) => items.chunks_exact(2).any(|it| is_replica(&it[0], &it[1])),
+            Some(Reply::Array(items)) => {
+                items.as_chunks::<2>().0.iter().any(|[name, value]| is_replica(name, value))
+            }
             Some(Reply::Map(pairs)) => pairs.iter().any(|(name, value)| is_replica(name, value)),
             _ => false,
         })

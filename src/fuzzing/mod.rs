@@ -27,7 +27,7 @@ mod tests {
             corpus.read_dir().unwrap().map(|entry| entry.unwrap().path()).collect();
         files.sort();
         let seeds: Vec<Vec<u8>> = files.iter().map(|path| std::fs::read(path).unwrap()).collect();
-        assert!(!seeds.is_empty());
+        assert_ne!(seeds.len(), 0);
         for seed in &seeds {
             target(seed);
         }

@@ -180,7 +180,12 @@ fn feed(decoder: &mut Decoder, bytes: &[u8], tape: &mut Tape) -> usize {
 fn object(reply: Reply) -> Reply {
     match reply {
         Reply::Array(items) if items.len().is_multiple_of(2) => Reply::Map(
-            items.chunks_exact(2).map(|pair| (pair[0].clone(), pair[1].clone())).collect(),
+            items
+                .as_chunks::<2>()
+                .0
+                .iter()
+                .map(|[name, value]| (name.clone(), value.clone()))
+                .collect(),
         ),
         reply => reply,
     }

@@ -144,7 +144,7 @@ mod tests {
             let mut expiry = client_certificate(day(500), day(500 + days));
             let last_third = day(500) + day(days) / 3 * 2;
             assert!(!expiry.is_any_near(last_third));
-            assert!(expiry.take_warnings(last_third).is_empty());
+            assert_eq!(expiry.take_warnings(last_third), [] as [String; 0]);
             assert!(expiry.take_warnings(last_third + 1)[0].contains(&format!("in {left} (")));
         }
     }
@@ -158,9 +158,9 @@ mod tests {
     #[test]
     fn warnings_begin_30_days_before_the_end_of_a_long_lifetime_and_repeat_daily() {
         let mut expiry = client_certificate(day(0), day(100));
-        assert!(expiry.take_warnings(day(69)).is_empty());
+        assert_eq!(expiry.take_warnings(day(69)), [] as [String; 0]);
         assert!(expiry.take_warnings(day(71))[0].contains("expires in 29 days (1970-04-11"));
-        assert!(expiry.take_warnings(day(71) + 3600).is_empty());
+        assert_eq!(expiry.take_warnings(day(71) + 3600), [] as [String; 0]);
         assert!(expiry.take_warnings(day(72))[0].contains("expires in 28 days"));
         assert!(expiry.take_warnings(day(101))[0].contains("has expired"));
     }

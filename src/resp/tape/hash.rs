@@ -79,7 +79,7 @@ impl<'a> PlainHash<'a> {
 
     fn reporting(self) -> impl Iterator<Item = (u32, &'a [u8])> {
         let mut rest = self.narrow;
-        self.fields.chunks_exact(2).map(move |field| {
+        self.fields.as_chunks::<2>().0.iter().map(move |field| {
             let (name, after) = rest.split_at(length(field[0]));
             rest = &after[narrow_length(field[1])..];
             (field[0], name)
@@ -99,13 +99,13 @@ impl Tape {
     /// The reply after `start`, if it is a hash of texts with ASCII names.
     pub fn plain_hash(&self, start: Mark) -> Option<PlainHash<'_>> {
         let (&head, fields) = self.words.get(start.words..)?.split_first()?;
-        let is_plain = |field: &[u32]| {
+        let is_plain = |field: &[u32; 2]| {
             kind(field[0]) == token::NARROW
                 && matches!(kind(field[1]), token::NARROW | token::WIDE | token::LARGE)
         };
         // A token of two words would make the count differ.
         let is_whole = fields.len() == 2 * fields_of(head)? as usize;
-        (is_whole && fields.chunks_exact(2).all(is_plain))
+        (is_whole && fields.as_chunks::<2>().0.iter().all(is_plain))
             .then(|| PlainHash { fields, narrow: &self.narrow.data[start.narrow..] })
     }
 
@@ -115,7 +115,7 @@ impl Tape {
         let texts = self.narrow.data[start.narrow..].to_vec();
         self.narrow.truncate(start.narrow);
 
-        let fields = words[1..].chunks_exact(2);
+        let (fields, _) = words[1..].as_chunks::<2>();
         self.push_token(token::SHAPED, fields.len());
         self.words.push(number);
 
