@@ -23,6 +23,8 @@ if [ "$1" = --machine ]; then
   done
   ln -s /opt/older run/installed
   ln -s /run/installed/bin/{redis,valkey}-{server,cli,check-rdb} opt/bin
+  # The Node.js of the tests replaces the system's, which may be too old.
+  cp -P "$SITE/node" opt/bin
   # The operator is root, so sudo only has to run its arguments.
   printf '#!/bin/sh\nexec "$@"\n' >opt/bin/sudo
   chmod 755 opt/bin/sudo
