@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 'use strict';
 
-// biome-ignore lint/style/useNodejsImportProtocol: this check must run on Node.js versions without the node: prefix
-if (!require('util').parseArgs) {
-  const { name, engines } = require('../package.json');
+const { name, engines } = require('../package.json');
+
+if (Number.parseInt(process.versions.node, 10) < Number(/\d+/.exec(engines.node))) {
   process.stderr.write(
     `${name} cannot be loaded: it needs Node.js ${engines.node}, and this is ${process.version}\n`
   );

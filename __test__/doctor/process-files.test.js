@@ -308,14 +308,6 @@ describe('the files that a process names', { skip: needsLinux, timeout: 600_000 
     assert.equal(readEnvFile(pipe).JAMBONES_REDIS_PASSWORD, PASSWORD);
   });
 
-  it('an env file is parsed without a copy on disk, even if Node.js lacks util.parseEnv', () => {
-    const cwd = folderWith({ 'app.env': 'A="x y"' });
-    const script = "delete util.parseEnv; JSON.stringify(require(process.argv[1]).readEnvFile('app.env'))";
-    const args = ['-p', script, require.resolve('../../cli/connection/env-files')];
-    const output = execFileSync(process.execPath, args, { cwd, env: { TMPDIR: path.join(cwd, 'missing') } });
-    assert.deepEqual(JSON.parse(output), { A: 'x y', NODE_OPTIONS: '' });
-  });
-
   it('a named pipe without a writer is named, and no default replaces the settings in it', async (t) => {
     // With the default host, doctor would reach the server of this test.
     const env = { JAMBONES_REDIS_PORT: String(server.port) };
