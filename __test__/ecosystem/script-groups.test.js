@@ -48,7 +48,9 @@ function locksAtMostOnce(folder) {
   const isResent = (lua) => isLockScript(lua) && isLockScript(createHash('sha1').update(lua).digest('hex'));
   return fs.readdirSync(folder, { recursive: true }).filter((file) => {
     if (!file.endsWith('.js')) return false;
-    const calls = fs.readFileSync(path.join(folder, file), 'utf8').matchAll(/createEval\)\((?:`([^`]*)`)?/g);
+    const calls = fs
+      .readFileSync(path.join(folder, file), 'utf8')
+      .matchAll(/(?<!function )createEval\)?\((?:`([^`]*)`)?/g);
     return [...calls].some(([, lua]) => !isResent(lua));
   });
 }
