@@ -21,11 +21,18 @@ const ioredisCommands = tracingChannel('ioredis:command');
 const ignore = () => undefined;
 
 /**
+ * `TracingChannel.hasSubscribers` is missing in Bun.
+ * @param {typeof commands} channel
+ */
+const hasSubscribers = ({ start, end, asyncStart, asyncEnd, error }) =>
+  [start, end, asyncStart, asyncEnd, error].some((channel) => channel.hasSubscribers);
+
+/**
  * @param {ClientMetrics} metrics
  * @returns {boolean} whether commands have to be measured or traced
  */
 const isObserved = ({ latency, slow }) =>
-  latency !== undefined || slow !== undefined || commands.hasSubscribers || ioredisCommands.hasSubscribers;
+  latency !== undefined || slow !== undefined || hasSubscribers(commands) || hasSubscribers(ioredisCommands);
 
 /**
  * Measures and traces one request.
@@ -56,8 +63,8 @@ function observe(metrics, name, group, isBlocking) {
  * @returns {OnSettled}
  */
 function trace(metrics, name, group) {
-  const isTraced = commands.hasSubscribers;
-  const isTracedAsIoredis = ioredisCommands.hasSubscribers;
+  const isTraced = hasSubscribers(commands);
+  const isTracedAsIoredis = hasSubscribers(ioredisCommands);
   if (!isTraced && !isTracedAsIoredis) return ignore;
 
   const isTransaction = name === 'exec' && group.length > 1;
