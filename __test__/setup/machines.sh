@@ -1,6 +1,7 @@
 #!/bin/bash
 # PID 1 of a test site: four servers and a host for apps on a private network. It runs until stdin closes.
-# Each host has its own root folder in memory, so nothing is installed on this machine. Arguments: folders to share.
+# Each host has its own root folder in memory, so nothing is installed on this machine.
+# Arguments: the repository and the folder of Node.js, which all hosts share.
 set -eu
 
 if [ "$1" = --machine ]; then
@@ -24,7 +25,7 @@ if [ "$1" = --machine ]; then
   ln -s /opt/older run/installed
   ln -s /run/installed/bin/{redis,valkey}-{server,cli,check-rdb} opt/bin
   # The Node.js of the tests replaces the system's, which may be too old.
-  cp -P "$SITE/node" opt/bin
+  ln -s "$4/node" opt/bin
   # The operator is root, so sudo only has to run its arguments.
   printf '#!/bin/sh\nexec "$@"\n' >opt/bin/sudo
   chmod 755 opt/bin/sudo
