@@ -71,7 +71,7 @@ async function maintainer(env) {
 /** @param {string} binaries @param {{host: string, port: number}} redis */
 async function rehearse(binaries, redis) {
   const { command, env } = await packageManager('npm 11');
-  const logins = await startVerdaccio(command[0]);
+  const logins = await startVerdaccio();
   const [guest, publisher] = [logins.guest, logins.publisher].map((login) => ({ ...env, ...login }));
   const { checkout, repository, follow } = await maintainer(publisher);
   const runOn = (/** @type {string} */ ref) =>

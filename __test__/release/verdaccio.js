@@ -11,10 +11,9 @@ const { onlyRegistry, write } = require('../consumers/project');
 
 /**
  * An empty registry on this machine, which asks no other, until this process ends.
- * @param {string} node the program of Node.js
  * @returns {Promise<Record<'guest' | 'publisher', NodeJS.ProcessEnv>>} with these, npm knows no other registry or login
  */
-async function startVerdaccio(node) {
+async function startVerdaccio() {
   const home = temporaryFolder('verdaccio-');
   const address = `127.0.0.1:${await freePort()}`;
   const url = `http://${address}/`;
@@ -31,7 +30,7 @@ async function startVerdaccio(node) {
     '--config',
     path.join(home, 'config.yaml')
   ];
-  const child = spawn(node, args, { stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'inherit'] });
   adopt(child);
   child.unref();
   const ping = () => fetch(`${url}-/ping`).then(() => undefined);
