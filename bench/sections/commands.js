@@ -136,7 +136,8 @@ async function commands(run) {
   const ownRows = measured.map((one) => ownRow(one, hasRedisBenchmark));
   run.show('Commands', ownRows, EMPTY_PROCESS, ['main CPU µs', 'process CPU µs', 'p50 µs', 'p99 µs']);
   if (measured.length > 0) run.readme.push(summary(measured));
-  charts(run, measured);
+  // The files of the charts belong to the main tables.
+  if (!run.flags.isNewestNode) charts(run, measured);
 
   const settings = chosen.map(({ id, label, module, settings }) => [
     ['client', label],
