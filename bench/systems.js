@@ -9,13 +9,19 @@ const { npmPack, unpack } = require('../scripts/pack');
 const { cached } = require('../scripts/servers/cache');
 const { versionOf } = require('./clients');
 
-/** npm installs valkey-glide's addon only for this machine's C library. @returns {Promise<string>} for NODE_PATH */
-function glideForMusl() {
-  const name = `@valkey/valkey-glide-linux-${process.arch}-musl`;
+/**
+ * npm installs valkey-glide's addon only for this machine's C library. Its loader also chooses the addon by this
+ * machine's `ldd`, even in a Node.js for musl, unless a variable names the file.
+ * @returns {Promise<NodeJS.ProcessEnv>} that variable
+ */
+async function glideForMusl() {
+  const platform = `linux-${process.arch}-musl`;
+  const name = `@valkey/valkey-glide-${platform}`;
   const version = versionOf('@valkey/valkey-glide');
-  return cached(`${path.basename(name)}-${version}`, async (staging) =>
+  const folder = await cached(`${path.basename(name)}-${version}`, async (staging) =>
     unpack(await npmPack(staging, staging, `${name}@${version}`), path.join(staging, name))
   );
+  return { NAPI_RS_NATIVE_LIBRARY_PATH: path.join(folder, name, `valkey-glide.${platform}.node`) };
 }
 
 /** @returns {Promise<import('./types').Systems>} */
@@ -25,7 +31,7 @@ async function prepareSystems() {
   await buildForMusl();
   return {
     glibc: { execPath: process.execPath },
-    musl: { execPath: await muslNode(), variables: { NODE_PATH: await glideForMusl() } }
+    musl: { execPath: await muslNode(), variables: await glideForMusl() }
   };
 }
 
