@@ -90,7 +90,7 @@ const DIFFERENCES = [
   {
     id: 'no-reconnectOnError',
     theirs: 'The client has a default `reconnectOnError`, which reconnects after `READONLY`.',
-    ours: 'That option is not set. The client reconnects after `READONLY` by itself, and retries all refused writes.',
+    ours: 'That option is not set. The client reconnects after `READONLY` by itself, and retries all refused writes for a minute.',
     why: 'the option turns off fast paths',
     test: 'helpers/original-suite.test.js'
   },

@@ -3,9 +3,9 @@
 //!
 //! **A request may pass an earlier one only if it is known to be independent of it:** it is a plain read of other keys,
 //! or it touches no data. [`Earlier::lets_pass`] is that rule. It applies to waiting requests here, and in `refused.rs`
-//! to those that were already in flight behind a refused one.
+//! to those that were already in flight behind a refused one. That file also describes the one exception.
 
-use super::{Flags, Hold, Queue, Request};
+use super::{Flags, Hold, Queue, RefusedRequests, Request};
 use std::collections::HashSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -68,13 +68,28 @@ impl Keys {
     }
 }
 
+/// Which of the writes that wait for the next master a request may pass, although it depends on them.
+#[derive(Debug, Clone, Copy, Default)]
+pub enum Overtaking {
+    #[default]
+    Nothing,
+    /// A read waits a moment for the `DEL` of its key. Another app that has reached the next master may have handed a
+    /// call over, which would otherwise join a conference whose key is about to vanish.
+    AllButDeletions,
+    All,
+}
+
 /// Summarizes requests that have not been executed, so that a later one is not compared with each of them.
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent of each other")]
 pub struct Earlier {
     has_any: bool,
     written: Keys,
-    /// A request such as `SELECT`, `BLPOP` or the application's `WATCH` affects all later ones.
+    deleted: Keys,
+    /// A request such as `SELECT` or the application's `WATCH` affects all later ones.
     changes_connection: bool,
+    /// A request such as `BLPOP` delays all later ones.
+    blocks: bool,
     /// An `EXEC` before these requests would end a watch that they need.
     uses_watch: bool,
 }
@@ -88,17 +103,28 @@ impl Earlier {
         let leaves_reads_alone = Flags::KEYLESS | Flags::TRANSACTION | Flags::INTERRUPTS_WATCH;
         if request.changes_data() {
             self.written.add(request);
+            if request.is("del") {
+                self.deleted.add(request);
+            }
         } else if !flags.is_read() && !flags.intersects(leaves_reads_alone) {
             self.changes_connection = true;
         }
-        self.changes_connection |= flags.contains(Flags::BLOCKING);
+        self.blocks |= flags.contains(Flags::BLOCKING);
     }
 
-    /// True if `later` has the same effect and the same reply before these requests as after them.
-    pub fn lets_pass(&self, later: &Request) -> bool {
+    /// True if `later` has the same effect and the same reply before these requests as after them, or if it is a read
+    /// that overtakes their writes.
+    pub fn lets_pass(&self, later: &Request, overtaking: Overtaking) -> bool {
+        let overtakes = match overtaking {
+            Overtaking::Nothing => false,
+            Overtaking::AllButDeletions => !(later.flags.may_pass() && self.deleted.overlap(later)),
+            Overtaking::All => true,
+        };
         let ends_watch = self.uses_watch && later.flags.contains(Flags::TRANSACTION);
         let is_barred = self.changes_connection || ends_watch;
-        !self.has_any || (later.flags.may_pass() && !is_barred && !self.written.overlap(later))
+        let is_independent =
+            || !self.blocks && later.flags.may_pass() && !self.written.overlap(later);
+        !self.has_any || (!is_barred && (overtakes || is_independent()))
     }
 }
 
@@ -122,13 +148,14 @@ impl HeldRequests {
     }
 
     /// Marks the waiting requests that may pass the held ones, and moves them to the front. `writes` is the reason why
-    /// writes are held. The requests up to sequence `last_retry` wait for the replies in flight after a refusal.
+    /// writes are held. After a refusal, the requests up to its last retry wait for the replies in flight.
     pub fn move_independent_first(
         &mut self,
         queue: &mut Queue,
         writes: Option<Hold>,
-        last_retry: Option<u64>,
+        refusals: Option<&RefusedRequests>,
     ) {
+        let last_retry = refusals.and_then(RefusedRequests::last_retry);
         let examined_for = Some((queue.revision(), writes));
         if self.examined_for != examined_for {
             *self = Self { examined_for, ..Self::default() };
@@ -143,7 +170,8 @@ impl HeldRequests {
                 || request.flags.contains(Flags::UNDECIDED)
                 || last_retry.is_some_and(|last| request.sequence <= last);
 
-            let passes = !must_wait && self.earlier.lets_pass(request);
+            let overtaking = refusals.map(|it| it.overtaking(request)).unwrap_or_default();
+            let passes = !must_wait && self.earlier.lets_pass(request, overtaking);
             if !passes {
                 self.earlier.add(request);
             }
@@ -152,7 +180,8 @@ impl HeldRequests {
     }
 
     /// True if a request that is submitted now could pass the examined ones.
-    pub fn would_pass(&self, request: &Request) -> bool {
-        !request.changes_data() && self.earlier.lets_pass(request)
+    pub fn would_pass(&self, request: &Request, refusals: Option<&RefusedRequests>) -> bool {
+        let overtaking = refusals.map(|it| it.overtaking(request)).unwrap_or_default();
+        !request.changes_data() && self.earlier.lets_pass(request, overtaking)
     }
 }

@@ -121,6 +121,27 @@ fn the_address_of_a_standalone_node_is_polled_while_it_refuses_writes() {
 }
 
 #[test]
+fn the_helpers_poll_the_address_several_times_a_second_in_the_first_minute_and_warn_once() {
+    let mut harness = Harness::serving_one();
+    harness.machine.policy.keeps_writes = true;
+    let mut warnings = 0;
+    let refused = |harness: &mut Harness| harness.input(Input::Refused(1, Refusal::ReadOnly));
+    for _ in 0..3 {
+        harness.done.clear();
+        refused(&mut harness);
+        harness.wait(300);
+        harness.finds(1, Role::Replica);
+        warnings += harness.warnings("REDIS_NODE_IS_REPLICA").len();
+    }
+    assert_eq!(warnings, 1);
+
+    for expected in [150..=240, 25..=45] {
+        let polls = polls_within_a_minute(&mut harness, refused);
+        assert!(expected.contains(&polls), "{polls} times");
+    }
+}
+
+#[test]
 fn polling_keeps_its_interval_however_long_writes_are_refused() {
     let mut harness = Harness::serving_one();
     let refused = |harness: &mut Harness| harness.input(Input::Refused(1, Refusal::ReadOnly));

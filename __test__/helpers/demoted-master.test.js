@@ -1,0 +1,63 @@
+'use strict';
+
+// A managed service demotes its master, and points the address to the next one some seconds later. Meanwhile, no write of
+// the helpers fails, and no read waits for long, as with realtimedb-helpers and its `reconnectOnError`.
+
+const assert = require('node:assert/strict');
+const { describe, it } = require('node:test');
+const { Redis } = require('../..');
+const { proxiesFor, redisFor } = require('../support/fixtures');
+const { ours } = require('../support/implementations');
+const { REFUSALS } = require('../support/write-refusals');
+
+/** Returns what `open` has connected to an address whose master has then become a replica. */
+async function demoted(t, open = ours) {
+  const [old, next] = await Promise.all([redisFor(t), redisFor(t)]);
+  const [address] = (await proxiesFor(t, [old])).proxies;
+  const app = open({ host: address.host, port: address.port });
+  t.after(() => app.client.disconnect());
+  await app.client.set('prompt', 'audio');
+  await REFUSALS.READONLY(old);
+  const move = () => {
+    address.target = next;
+  };
+  return { ...app, next, move };
+}
+
+describe('until the address of a demoted master moves', { concurrency: true }, () => {
+  it('a read of a queue does not drop the person who waits to enter it', async (t) => {
+    const { addToSortedSet, sortedSetLength, listSortedSets, next, move } = await demoted(t);
+    const added = addToSortedSet('queue:a:q', 'person');
+    assert.deepEqual([await sortedSetLength('queue:a:q'), await listSortedSets('a')], [0, []]);
+    move();
+    assert.deepEqual([await added, await next.cli('ZCARD', 'queue:a:q')], [1, 1]);
+  });
+
+  it('a cached prompt is read while the renewal of its expiry waits, also by a duplicate', async (t) => {
+    const { client, move } = await demoted(t);
+    const copy = client.duplicate();
+    t.after(() => copy.disconnect());
+    const renewals = [client, copy].map((it) => it.expire('prompt', 60));
+    assert.deepEqual(await Promise.all([client.get('prompt'), copy.get('prompt')]), ['audio', 'audio']);
+    move();
+    assert.deepEqual(await Promise.all(renewals), [0, 0]);
+  });
+
+  it('the reads of a pipeline see its write', async (t) => {
+    const { client, move } = await demoted(t);
+    const results = client.pipeline().set('k', 'v').get('k').get('k').strlen('k').exec();
+    assert.equal(await client.get('k'), null);
+    move();
+    assert.deepEqual(
+      (await results).map(([, reply]) => reply),
+      ['OK', 'v', 'v', 1]
+    );
+  });
+
+  it('a client without helpers keeps the order of its commands, and fails the write', async (t) => {
+    const { client } = await demoted(t, (address) => ({ client: new Redis(address) }));
+    const write = assert.rejects(client.set('prompt', 'other'), { code: 'READONLY' });
+    assert.equal(await client.get('prompt'), 'audio');
+    await write;
+  });
+});
