@@ -44,6 +44,14 @@ impl ExecutionStatus {
         }
     }
 
+    /// Counts a transaction as aborted if a replica has refused one of its commands, which makes `EXEC` fail. Returns
+    /// true if the request is then retried.
+    pub fn abort_if_read_only(&mut self, flags: Flags) -> bool {
+        let is_refused = matches!(self.refused, Some((Refusal::ReadOnly, _)));
+        self.aborted |= is_refused && flags.contains(Flags::TRANSACTION);
+        self.aborted && is_refused && !flags.contains(Flags::NO_RETRY)
+    }
+
     /// Returns the refusal if the server has refused the whole request, and the request may be retried.
     pub fn refusal(self, flags: Flags) -> Option<(Refusal, Box<str>)> {
         let is_whole = self.is_error || self.aborted || !flags.contains(Flags::TRANSACTION);

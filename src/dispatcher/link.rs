@@ -6,6 +6,7 @@ use super::replica_wait::GroupCommit;
 use super::silence::SilenceHold;
 use super::{Flushed, ProbeReply, Queue, Request, Retired};
 use crate::connection::{Connection, Role};
+use crate::resp::Tape;
 use crate::time::Millis;
 use std::sync::Arc;
 
@@ -139,6 +140,11 @@ impl Link {
             self.role = replication.role;
         }
         was_demoted
+    }
+
+    /// See [`RefusedRequests::refuse_unsent`].
+    pub fn refuse_unsent(&mut self, queue: &mut Queue, now: Millis, tape: &mut Tape) -> bool {
+        !self.is_ending() && self.refusals.refuse_unsent(self.role, queue, now, tape)
     }
 
     pub fn silence(&self) -> Option<SilenceHold> {

@@ -111,6 +111,7 @@ impl Inbox {
             if client.outbox.is_full() { Received::Part } else { self.read(client, connection) };
         if matches!(received, Received::End(_)) {
             self.finish_login();
+            self.finish_refused_transaction();
         }
 
         // This also applies at the end of the connection: commands with a reply were executed, and must not be retried.
@@ -337,6 +338,14 @@ impl Inbox {
         self.completed.starts.push(start);
         self.completed.notes.extend(note.map(|note| (self.completed.count, note)));
         self.completed.count += 1;
+    }
+
+    /// Completes a transaction when the connection ends, if the server has closed it at the refusal of a write.
+    fn finish_refused_transaction(&mut self) {
+        let current = self.current.as_mut().filter(|current| current.missing > 0);
+        if current.is_some_and(|it| it.status.abort_if_read_only(it.expected.flags)) {
+            self.finish_request();
+        }
     }
 
     /// Removes the reply that begins at `start` from the tape, because it is not meant for JavaScript.
