@@ -103,9 +103,23 @@ fn the_address_of_a_demoted_standalone_node_is_polled() {
     harness.finds(1, Role::Replica);
     assert!(harness.machine.gate < Gate::Refusing);
     let heartbeat = |harness: &mut Harness| harness.input(Input::ConnectionRole(1, Role::Replica));
-    let polls = polls_within_a_minute(&mut harness, heartbeat);
-    assert!((5..12).contains(&polls), "{polls} times");
+    for minute in 0..3 {
+        let polls = polls_within_a_minute(&mut harness, heartbeat);
+        assert!((14..22).contains(&polls), "{polls} times in minute {minute}");
+    }
     assert!(!harness.paused(), "it is read from");
+}
+
+#[test]
+fn a_reader_of_a_replica_polls_its_address_only_for_a_minute_after_a_refused_write() {
+    let mut harness = Harness::with(|policy| policy.fixed = Some(node(1)));
+    harness.input(Input::Connect);
+    harness.finds(1, Role::Replica);
+    harness.input(Input::Refused(1, Refusal::ReadOnly));
+    for expected in [14..=22, 0..=2, 0..=0] {
+        let polls = polls_within_a_minute(&mut harness, |_| {});
+        assert!(expected.contains(&polls), "{polls} times");
+    }
 }
 
 #[test]
