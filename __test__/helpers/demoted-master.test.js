@@ -11,12 +11,12 @@ const { ours } = require('../support/implementations');
 const { REFUSALS } = require('../support/write-refusals');
 
 /** Returns what `open` has connected to an address whose master has then become a replica. */
-async function demoted(t, open = ours) {
+async function demoted(t, open = ours, entries = []) {
   const [old, next] = await Promise.all([redisFor(t), redisFor(t)]);
   const [address] = (await proxiesFor(t, [old])).proxies;
   const app = open({ host: address.host, port: address.port });
   t.after(() => app.client.disconnect());
-  await app.client.set('prompt', 'audio');
+  await app.client.mset('prompt', 'audio', ...entries);
   await REFUSALS.READONLY(old);
   const move = () => {
     address.target = next;
@@ -41,6 +41,25 @@ describe('until the address of a demoted master moves', { concurrency: true }, (
     assert.deepEqual(await Promise.all([client.get('prompt'), copy.get('prompt')]), ['audio', 'audio']);
     move();
     assert.deepEqual(await Promise.all(renewals), [0, 0]);
+  });
+
+  it('a phone call is counted without waiting, and once, but another counter waits', async (t) => {
+    const { incrKey, decrKey, next, move } = await demoted(t);
+    await next.cli('MSET', 'incalls:account:a', 7, 'login:a', 7);
+    const login = incrKey('login:a');
+    assert.deepEqual(
+      await Promise.all([incrKey('incalls:account:a'), incrKey('incalls:account:a', 60)]),
+      [1, 1]
+    );
+    const ended = decrKey('incalls:account:a');
+    move();
+    assert.deepEqual([await login, await ended], [8, 8]);
+  });
+
+  it('the count of a phone call includes none that has ended', async (t) => {
+    const { incrKey, decrKey } = await demoted(t, undefined, ['outcalls:account:a', 1]);
+    decrKey('outcalls:account:a');
+    assert.equal(await incrKey('outcalls:account:a'), 1);
   });
 
   it('the reads of a pipeline see its write', async (t) => {

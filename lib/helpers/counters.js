@@ -2,12 +2,14 @@
 
 // The counters keep jambonz's call limits, and never expire. So each call must count exactly once.
 
+const { isCallCounter, orEstimate } = require('./shared/estimated-count');
 const { returnIfExecuted } = require('./shared/catch-and-log');
 const { RECORDED, UNRECORDED } = require('./scripts/recorded-scripts');
 const { firstError } = require('./shared/results');
 const { scriptOrPlain } = require('./scripts/script-refusal');
 
 /** @typedef {import('./types').Client} Client */
+/** @typedef {import('./types').Context} Context */
 /** @typedef {import('./types').Logger} Logger */
 /** @typedef {import('./types').State} State */
 /** @typedef {string} Key */
@@ -79,7 +81,8 @@ function decrementIfExists(client, state, key, isEvalRefused) {
   });
 }
 
-const incrKey = returnIfExecuted(
+/** @type {(context: Context, key: Key, expires?: Seconds) => Promise<number | bigint | undefined>} */
+const increment = returnIfExecuted(
   ({ client, logger, state }, /** @type {Key} */ key, /** @type {Seconds} */ expires = 0) => {
     if (!expires)
       return count(client, state, {
@@ -96,6 +99,12 @@ const incrKey = returnIfExecuted(
   toCounter,
   (key) => `incrKey: error incrementing ${key}`
 );
+
+/** @type {typeof increment} */
+function incrKey(context, key, expires) {
+  const counted = increment(context, key, expires);
+  return isCallCounter(key) ? orEstimate(context.client, counted) : counted;
+}
 
 const decrKey = returnIfExecuted(
   ({ client, state }, /** @type {Key} */ key) =>
