@@ -1,7 +1,7 @@
 'use strict';
 
 // A managed service, such as ElastiCache, has no redis.conf, no CONFIG SET and no Sentinels, and may have a failover
-// that doctor cannot see. Neither its address nor INFO identifies it, but it hides its settings. So does a server
+// that doctor cannot see. Only ElastiCache names itself in INFO, but each service hides its settings. So does a server
 // that has renamed CONFIG, and the advice here therefore has to suit the operators of both.
 
 const { DOCS } = require('../shared/docs');
