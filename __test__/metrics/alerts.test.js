@@ -121,7 +121,9 @@ describe('the alert rules', async () => {
       { seen: calm, minutes: 10 },
       { seen: afterwards, minutes: 20 }
     ];
-    await assertAlerts(programs, phases, { 9: [], 12: ['RedisOutcomeUnknown'], 20: [] });
+    // The restart has also lost the earlier writes.
+    const firing = ['RedisOutcomeUnknown', 'RedisWritesPossiblyLost'];
+    await assertAlerts(programs, phases, { 9: [], 12: firing, 20: [] });
   });
 
   it('RedisCommandsFail fires when a command reaches its deadline', { skip }, async () => {

@@ -35,7 +35,7 @@ groups:
           summary: "{{ $labels.instance }}: commands lost their connection, and may have been executed"
           runbook_url: https://github.com/jambonz/redis-native/blob/HEAD/docs/monitoring/README.md#redisoutcomeunknown
       - alert: RedisWritesPossiblyLost
-        # Without Sentinels, lost writes are normally not counted.
+        # Without Sentinels, each restart or replacement of the server counts as one, also a planned one.
         expr: sum by (instance) (increase(redis_native_possibly_lost_writes_total[5m])) > 0
         labels: { severity: warning }
         annotations:
