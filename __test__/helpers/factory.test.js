@@ -5,7 +5,7 @@ const { EventEmitter, once } = require('node:events');
 const { after, afterEach, before, describe, it } = require('node:test');
 const createHelpers = require('../..');
 const { startRedis } = require('../../scripts/servers/redis-server');
-const { logEvents } = require('../../lib/helpers/diagnostics/log-events');
+const { logEvents, withHints } = require('../../lib/helpers/diagnostics/log-events');
 const { tolerantLogger } = require('../../lib/helpers/create-helpers');
 const { ERROR_CLASSES } = require('../support/error-classes');
 const { rdh } = require('../support/implementations');
@@ -178,6 +178,12 @@ describe('events of the client', () => {
 });
 
 describe('a logger', () => {
+  it('does not blame maxclients alone for a TLS handshake that a failover cuts off', () => {
+    const logger = new RecordingLogger();
+    withHints(logger).error({ message: 'redis:6379: TLS handshake ECONNRESET' });
+    assert.match(logger.lines.error[1][0], /the server is stopping, a proxy .* or maxclients/);
+  });
+
   it('may lack methods, or be absent', () => {
     for (const logger of [undefined, null, {}, { info() {} }]) {
       const log = tolerantLogger(logger);

@@ -58,7 +58,10 @@ const HINTS = [
   [/^(?:MOVED|CLUSTERDOWN|CROSSSLOT) /, 'the server runs in cluster mode, which jambonz does not use'],
   [/certificate.* expired/, "either the certificate has expired, or this machine's clock is fast"],
   [/UnknownIssuer/, 'the server certificate was issued by an unknown CA: see JAMBONES_REDIS_TLS_CA_FILE'],
-  [/TLS handshake.*(?:closed|reset)/i, 'a server with TLS closes new connections when maxclients is reached'],
+  [
+    /TLS handshake.*(?:closed|reset)/i,
+    'the TLS handshake was cut off: the server is stopping, a proxy has no server behind it, or maxclients is reached'
+  ],
   [
     /connect(?:ing|ion attempt).* timed out/,
     'the connection timed out: a firewall drops packets, or the host is down'
