@@ -3,12 +3,17 @@
 // The operator of a managed service has no redis.conf, no CONFIG SET and no Sentinels.
 
 const assert = require('node:assert/strict');
+const fs = require('node:fs');
 const { describe, it } = require('node:test');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
+const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { failedReach, standaloneFacts } = require('../support/doctor-facts');
 const { complaints, examine } = require('../support/examine');
 const { redisFor } = require('../support/fixtures');
 const { SERVICES, managedService } = require('../support/managed-services');
+const { startMockServer } = require('../support/mock-server');
 const { inOneLine, runCommand } = require('../support/run-command');
+const { sharedPort } = require('../support/shared-port');
 const { adviceIn, reportOn } = require('./reports');
 
 const ONLY_FOR_OWN_SERVERS =
@@ -62,6 +67,32 @@ it('doctor says what NOREPLICAS needs, also if the server hides its settings', (
   const facts = standaloneFacts();
   Object.assign(facts.nodes[0], { snapshots: undefined, write: 'NOREPLICAS Not enough good replicas' });
   assert.match(adviceIn(facts).join(), /Restore the replicas/);
+});
+
+for (const [fields, expected] of [
+  [
+    { policy: undefined, evicted: 76 },
+    /has evicted 76 keys since it started \(maxmemory unknown, unknown policy\)/
+  ],
+  [{ policy: 'volatile-lru' }, /evicts call state .* \(maxmemory unknown, volatile-lru\)/],
+  [{ policy: 'noeviction' }, /^(?!.*WARNING)/],
+  [{ policy: undefined }, /^(?!.*WARNING)/]
+]) {
+  it(`doctor judges the evictions of a server without maxmemory in INFO, with ${JSON.stringify(fields)}`, () => {
+    const facts = standaloneFacts();
+    Object.assign(facts.nodes[0], { snapshots: undefined, maxmemory: undefined, ...fields });
+    assert.match(inOneLine(reportOn(facts)), expected);
+  });
+}
+
+it('doctor asks for TLS, not for another password, if the server refuses plain text with an error', async (t) => {
+  const { cert, key } = (await makeCertificates(temporaryFolder('managed-'))).server;
+  const server = await startMockServer({ tls: { cert: fs.readFileSync(cert), key: fs.readFileSync(key) } });
+  t.after(() => server.stop());
+  const azure = await sharedPort(t, server, { plainReply: '-ERR unencrypted connection is prohibited\r\n' });
+  const env = environment(azure, { JAMBONES_REDIS_PASSWORD: 'secret' });
+  const { stdout } = await runCommand(['doctor'], { env });
+  assert.match(inOneLine(stdout), /it expects TLS.* set ENABLE_JAMBONES_REDIS_TLS=1/);
 });
 
 it('doctor names an invalid JAMBONES_REDIS_SOCKET_TIMEOUT', async () => {

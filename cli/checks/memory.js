@@ -23,8 +23,9 @@ const megabytes = (bytes) => `${Math.round(bytes / MEGABYTE)} MB`;
  * @returns {Finding[]}
  */
 function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0, write }) {
-  if (policy === undefined || maxmemory === undefined) return [];
-  const limit = maxmemory > 0 ? `maxmemory ${megabytes(maxmemory)}, ${policy}` : `no maxmemory, ${policy}`;
+  // Redis Enterprise, on which Azure runs, may leave its limit and its policy out of INFO.
+  const size = maxmemory === 0 ? 'no maxmemory' : `maxmemory ${maxmemory ? megabytes(maxmemory) : 'unknown'}`;
+  const limit = `${size}, ${policy ?? 'unknown policy'}`;
 
   if (evicted > 0) {
     return [
@@ -35,6 +36,8 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
       )
     ];
   }
+
+  if (policy === undefined) return [];
 
   const keepsKeys = ok(
     'eviction',
@@ -62,7 +65,7 @@ function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0
     ];
   }
 
-  if (usedMemory > maxmemory * NEARLY_FULL_RATIO) {
+  if (maxmemory !== undefined && usedMemory > maxmemory * NEARLY_FULL_RATIO) {
     return [
       consequenceIf(
         Boolean(write?.startsWith('OOM')),
