@@ -115,7 +115,7 @@ async function main(args) {
  */
 const textOf = (error) =>
   error instanceof CommandLineError
-    ? error.message
+    ? withoutPasswords(error.message)
     : withoutPasswords(error.message).split('\n').map(escapeControlChars).join('\n');
 
 module.exports = { main, textOf };

@@ -1,6 +1,6 @@
 'use strict';
 
-// Keeps the passwords in the command's arguments out of its output.
+// Keeps the passwords in the command's arguments, and the tokens in any URL, out of its output.
 
 const path = require('node:path');
 const { credentialsIn, settingIn } = require('../../lib/options/find-password');
@@ -27,13 +27,26 @@ function hidePasswordOf(argument) {
 }
 
 /**
+ * The URL of a private dependency has its token as the user, as the password, or in the query. pnpm names a folder
+ * after that URL, with `+++` for `://`.
+ * @param {string} text
+ * @returns {string}
+ */
+const withoutTokens = (text) =>
+  text.replace(/https?(?::\/\/|\+{3})[^\s"\\]+/gi, (url) =>
+    url.replace(/^(\w+\W{3})[^/]*@/, '$1***@').replace(/\?[^#']+/, '?***')
+  );
+
+/**
  * @param {string} text
  * @returns {string}
  */
 const withoutPasswords = (text) =>
-  [...replacements]
-    // One secret may contain another.
-    .sort(([a], [b]) => b.length - a.length)
-    .reduce((rest, [secret, mask]) => rest.replaceAll(secret, mask), text);
+  withoutTokens(
+    [...replacements]
+      // One secret may contain another.
+      .sort(([a], [b]) => b.length - a.length)
+      .reduce((rest, [secret, mask]) => rest.replaceAll(secret, mask), text)
+  );
 
-module.exports = { hidePasswordOf, withoutPasswords };
+module.exports = { hidePasswordOf, withoutPasswords, withoutTokens };
