@@ -22,14 +22,16 @@ function appWith(manifest) {
   const dir = temporaryFolder('swap-tokens-');
   const app = {
     read: (name) => fs.readFileSync(path.join(dir, name), 'utf8'),
+    write: (name, text) => fs.writeFileSync(path.join(dir, name), text),
     save: (value) => fs.writeFileSync(path.join(dir, 'package.json'), JSON.stringify(value)),
     range: () => JSON.parse(app.read('package.json')).dependencies[HELPERS],
+    git: (...args) =>
+      execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.org', ...args], {
+        cwd: dir,
+        stdio: 'pipe'
+      }),
     commit() {
-      for (const args of [['init'], ['add', '--all'], ['commit', '-m', 'next']])
-        execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.org', ...args], {
-          cwd: dir,
-          stdio: 'pipe'
-        });
+      for (const args of [['init'], ['add', '--all'], ['commit', '-m', 'next']]) app.git(...args);
     },
     async swap(...args) {
       const { code, stdout, stderr } = await runCommand(['swap', dir, '--yes', ...args]);
@@ -69,10 +71,58 @@ for (const url of URLS) {
       });
     }
 
+    it('does not save it, and an undo asks for it if git has another range', async () => {
+      const app = appWith(dependingOn('^0.8.21'));
+      app.commit();
+      app.save({ ...dependingOn(url), overrides: { [HELPERS]: url } });
+      await app.swap();
+      assert.doesNotMatch(app.read('redis-native-undo.json'), /s3cret/);
+
+      const { code, output } = await app.swap('--undo');
+      assert.equal(code, 2);
+      assert.match(output, /example\.org.* --spec URL/);
+      await app.swap('--undo', '--spec', url);
+      assert.equal(app.range(), url);
+    });
+
+    it('an undo does not take a URL from git that only looks the same', async () => {
+      const app = appWith(dependingOn(url.replace('s3cret', 'earlier')));
+      app.commit();
+      app.save(dependingOn(url));
+      await app.swap();
+      assert.match((await app.swap('--undo')).output, /--spec URL/);
+    });
+
+    it("an undo without git restores the app's override from --spec", async () => {
+      const app = appWith({ ...dependingOn(url), packageManager: 'pnpm@11.0.0' });
+      const workspace = `overrides:\n  '${HELPERS}': '${url}' # our fork\n`;
+      app.write('pnpm-workspace.yaml', workspace);
+      app.write('pnpm-lock.yaml', "lockfileVersion: '9.0'\n");
+      await app.swap();
+      assert.doesNotMatch(app.read('redis-native-undo.json'), /s3cret/);
+      await app.swap('--undo', '--spec', url);
+      assert.deepEqual([app.range(), app.read('pnpm-workspace.yaml')], [url, workspace]);
+    });
+
+    it('an undo follows an upgrade that was merged after the swap', async () => {
+      const app = appWith(dependingOn(`${url}#v0.8.21`));
+      app.commit();
+      app.git('checkout', '-b', 'release');
+      app.save(dependingOn(`${url}#v0.8.25`));
+      app.commit();
+      app.git('checkout', '-');
+      await app.swap();
+      app.commit();
+      app.git('merge', '--no-edit', '--strategy=ours', 'release');
+      await app.swap('--undo');
+      assert.equal(app.range(), `${url}#v0.8.25`);
+    });
+
     it('an undo restores it, and prints a command that works without it', async () => {
       const app = appWith(dependingOn(url));
       app.commit();
       await app.swap();
+      assert.doesNotMatch(app.read('redis-native-undo.json'), /s3cret/);
       const { output } = await app.swap('--undo');
       assert.equal(app.range(), url);
       assert.doesNotMatch(output, /s3cret/);
@@ -80,3 +130,37 @@ for (const url of URLS) {
     });
   });
 }
+
+describe('an app with resolutions', { concurrency: 2 }, () => {
+  function yarnApp(range, resolution) {
+    const resolutions = { [HELPERS]: resolution };
+    const app = appWith({ ...dependingOn(range), resolutions, packageManager: 'yarn@1.22.22' });
+    app.write('yarn.lock', '# yarn lockfile v1\n');
+    return { ...app, manifest: () => JSON.parse(app.read('package.json')) };
+  }
+
+  it('can be swapped again after a merge has restored only the dependency', async () => {
+    const app = yarnApp('^0.8.21', '^0.8.22');
+    await app.swap();
+    app.save({ ...app.manifest(), ...dependingOn('^0.8.21') });
+    assert.equal((await app.swap()).code, 0);
+    await app.swap('--undo');
+    assert.equal(app.manifest().resolutions[HELPERS], '^0.8.22');
+  });
+
+  it('gets both URLs back from git if they differ only in their queries', async () => {
+    const urls = ['https://example.org/h.tgz?v=21', 'https://example.org/h.tgz?v=25'];
+    const app = yarnApp(...urls);
+    app.commit();
+    await app.swap();
+    await app.swap('--undo');
+    assert.deepEqual([app.range(), app.manifest().resolutions[HELPERS]], urls);
+  });
+
+  it('is warned if an undo cannot restore the URL of the resolution', async () => {
+    const app = yarnApp('^0.8.21', URLS[1]);
+    await app.swap();
+    const { output } = await app.swap('--undo', '--spec', '^0.8.21');
+    assert.match(output, /resolutions had git\+https:\/\/\*{3}@example\.org\/h\.git/);
+  });
+});

@@ -7,6 +7,7 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { CommandLineError } = require('../terminal/command-line-error');
+const { withoutTokens } = require('../terminal/hidden-passwords');
 const { compareVersions } = require('./helpers-version');
 const { installedHelpers } = require('./installed');
 const { LOCK_FILES, lockOf, lockedHelpers } = require('./lock-files');
@@ -39,6 +40,7 @@ const { isSwapped, wasOurTarball } = require('./vendor');
  * @property {Pin[]} pins the app's own
  * @property {Partial<Locked>} [locked] missing if nothing was locked or installed, and empty if the version is unknown
  * @property {string} [committed] the range and the version that git had when these were looked up
+ * @property {true} [hasLocalUrl] a range had a URL with a token or a query, and git did not have that URL
  */
 
 const VERSION = /^\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$/;
@@ -109,13 +111,15 @@ const PRIVATE_URL = /:\/\/(?:[^\s"/]*@|[^\s"]*\?(?!sponsor=))/;
 const hasPrivateUrl = (text) => PRIVATE_URL.test(text.replace(/%(?:2F|3A|3F|40)/gi, decodeURIComponent));
 
 /**
- * The undo file is committed, but git may ignore the lock file because of its secrets.
+ * The undo file is committed, but git may ignore the lock file because of its secrets, and a token may have been added
+ * to package.json only on this machine.
  * @param {string} key
  * @param {any} value
  */
 function withoutSecrets(key, value) {
   // npm finds a package without this address.
   if (key === 'resolved' && hasPrivateUrl(String(value))) return undefined;
+  if ((key === 'range' || key === 'line') && typeof value === 'string') return withoutTokens(value);
   if (key !== 'entries') return value;
   return hasPrivateUrl(JSON.stringify(value, withoutSecrets)) ? undefined : value;
 }
@@ -135,14 +139,15 @@ function fromUndoFile(dir) {
       dependencies,
       pins = [],
       locked,
-      committed
+      committed,
+      hasLocalUrl
     } = JSON.parse(new TextDecoder().decode(fs.readFileSync(file)));
     const entries = [dependencies[0], ...dependencies, ...pins];
     if (
       entries.every(({ range }) => typeof range === 'string') &&
       (!locked?.version || isVersion(locked.version))
     )
-      return { dependencies, pins, locked, committed };
+      return { dependencies, pins, locked, committed, hasLocalUrl };
   } catch {
     // The error below also covers a file that is not JSON.
   }
@@ -227,24 +232,51 @@ function fromHistory(dir) {
     // The present lock file still has the helpers if the swap is not installed yet.
     const locked = lockedIn(lock, requests) ?? inCommit ?? installedIn(dir);
     const hadVersion = wasInstalled(dir) || locks.some(({ text }) => text.includes(HELPERS));
-    const committed = `${dependencies[0].range} (${inCommit?.version ?? 'not locked'})`;
+    const committed = `${withoutTokens(dependencies[0].range)} (${inCommit?.version ?? 'not locked'})`;
     return { dependencies, pins, locked: locked ?? (hadVersion ? {} : undefined), committed };
   });
   const versionOf = (/** @type {Helpers} */ { locked }) => locked?.version ?? '';
   return candidates.toSorted((a, b) => compareVersions(versionOf(b), versionOf(a)))[0];
 }
 
+/** @param {Pick<Helpers, 'dependencies' | 'pins'>} [helpers] @returns {Pin[]} */
+const entriesOf = (helpers) => (helpers ? [...helpers.dependencies, ...helpers.pins] : []);
+
+/** @param {Pick<Helpers, 'dependencies' | 'pins'>} [helpers] @returns {string[]} */
+const rangesOf = (helpers) => entriesOf(helpers).map((it) => it.range);
+
+/**
+ * @param {Helpers} saved as in the undo file, whose URLs have no tokens
+ * @param {string | undefined} spec
+ * @param {Helpers | undefined} inGit
+ * @returns {Helpers} with the whole URL wherever `spec` or one of git fits
+ */
+function withTokens(saved, spec, inGit) {
+  /** @type {<T extends Pin>(entry: T) => T} */
+  const restore = (entry) => {
+    // The URLs of a dependency and of an override may differ only in their queries.
+    const own = entriesOf(inGit).find(({ section }) => section === entry.section);
+    const urls = [spec, own?.range, ...rangesOf(inGit)];
+    const range = urls.find((url) => url && withoutTokens(url) === entry.range) ?? entry.range;
+    return { ...entry, range, line: entry.line?.replace(entry.range, () => range) };
+  };
+  return { ...saved, dependencies: saved.dependencies.map(restore), pins: saved.pins.map(restore) };
+}
+
 /**
  * @param {string} dir of a swapped app
- * @returns {Helpers | undefined}
+ * @param {string} [spec] that the user has asked for
+ * @returns {Helpers | undefined} a URL has `***` in place of its token if neither `spec` nor git has that
  */
-function helpersBeforeSwap(dir) {
-  const [saved, inGit] = [fromUndoFile(dir), fromHistory(dir)];
+function helpersBeforeSwap(dir, spec) {
+  const [inFile, inGit] = [fromUndoFile(dir), fromHistory(dir)];
+  // Another URL can look the same without its token or query.
+  const saved = inFile && withTokens(inFile, spec, inFile.hasLocalUrl ? undefined : inGit);
   if (!saved || !inGit) return saved ?? inGit;
 
   // A commit that has restored only package.json has no version.
   const knowsMore = inGit.locked?.version || inGit.dependencies[0].range !== saved.dependencies[0].range;
-  if (saved.committed && saved.committed !== inGit.committed && knowsMore) return inGit;
+  if (saved.committed && withoutTokens(saved.committed) !== inGit.committed && knowsMore) return inGit;
 
   // The file leaves out entries with a secret.
   const { version, entries } = saved.locked ?? {};
@@ -260,14 +292,17 @@ function helpersBeforeSwap(dir) {
 function presentHelpers(dir) {
   const dependencies = helperDependencies(readManifest(dir).manifest);
   const locked = presentVersion(dir);
-  const committed = fromHistory(dir)?.committed;
+  const inGit = fromHistory(dir);
   // If only package.json was restored after an earlier swap, this package is still installed.
   const isLeftOver = !locked && wasInstalled(dir);
   // A merge can also restore the dependency, and leave the override of an earlier swap.
   const hasOurPin = presentPins(dir).some(({ range }) => isSwapped(dir, range));
-  const earlier = isLeftOver || hasOurPin ? helpersBeforeSwap(dir) : undefined;
+  const earlier = isLeftOver || hasOurPin ? helpersBeforeSwap(dir, dependencies[0].range) : undefined;
   const before = earlier?.dependencies[0].range === dependencies[0].range ? earlier.locked : {};
-  return { dependencies, pins: ownPins(dir, earlier?.pins), locked: isLeftOver ? before : locked, committed };
+  const ranges = { dependencies, pins: ownPins(dir, earlier?.pins) };
+  const isLocal = (/** @type {string} */ it) => withoutTokens(it) !== it && !rangesOf(inGit).includes(it);
+  const hasLocalUrl = rangesOf(ranges).some(isLocal) || undefined;
+  return { ...ranges, locked: isLeftOver ? before : locked, committed: inGit?.committed, hasLocalUrl };
 }
 
 module.exports = {

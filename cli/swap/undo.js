@@ -34,6 +34,20 @@ const askForVersion = (range) =>
       'Nothing was changed.'
   );
 
+/** @param {{range: string}} entry of the undo file */
+const lacksToken = ({ range }) => range.includes('***');
+
+/** @param {{section: string, range: string}} pin */
+const warnOfLostPin = ({ section, range }) =>
+  `Before the swap, ${section} had ${range} for ${HELPERS}. Add it again with its whole URL if you still need it.`;
+
+/** @param {string} url */
+const askForUrl = (url) =>
+  new CommandLineError(
+    `Before the swap, this app had ${url} as ${HELPERS}. ${UNDO_FILE} leaves out a part of that URL, because ` +
+      'it may be a token, and git does not have it. Run this command again with --spec URL. Nothing was changed.'
+  );
+
 /**
  * @param {import('./lock-files').Lock} lock
  * @returns {string[]} a warning if the root of the app's workspace would install this package again
@@ -77,11 +91,15 @@ function restoredLock(lock, locked, requests) {
  * @returns {Undo}
  */
 function planUndo(dir, spec) {
-  const known = helpersBeforeSwap(dir);
+  const known = helpersBeforeSwap(dir, spec);
+  const incomplete = known && [...known.dependencies, ...known.pins].find(lacksToken);
+  if (incomplete && spec === undefined) throw askForUrl(incomplete.range);
   const range = spec ?? known?.dependencies[0].range;
   const locked = range === known?.dependencies[0].range ? known?.locked : undefined;
   if (range === undefined) throw askForVersion();
-  const pins = ownPins(dir, known?.pins);
+  const allPins = ownPins(dir, known?.pins);
+  const pins = allPins.filter((pin) => !lacksToken(pin));
+  const warnings = allPins.filter(lacksToken).map(warnOfLostPin);
   // In npm and pnpm, `$name` refers to the version in the dependencies.
   const others = pins.filter((pin) => pin.range !== range && !pin.range.startsWith('$'));
   const requests = [{ range }, ...others];
@@ -94,11 +112,11 @@ function planUndo(dir, spec) {
   const rangeIn = (/** @type {string} */ section) =>
     spec ?? known?.dependencies.find((entry) => entry.section === section)?.range ?? range;
   const lock = lockOf(dir);
-  if (!lock) return { rangeIn, pins, version, edits: [], warnings: [] };
+  if (!lock) return { rangeIn, pins, version, edits: [], warnings };
 
   const restored = restoredLock(lock, locked, requests);
   const edits = [{ file: lock.file, texts: [lock.text, restored.text] }];
-  const warnings = checkWorkspaceRoot(lock);
+  warnings.push(...checkWorkspaceRoot(lock));
   if (!version || !isRange(range) || lockedIn(restored, requests)?.version === version)
     return { rangeIn, pins, version, edits, warnings };
 
