@@ -123,6 +123,8 @@ describe('swap and helpers that are newer than the tested ones', { concurrency: 
     '1.x',
     '~0.9',
     `>=${NEXT} <2`,
+    'npm:@fork/helpers@^1.0.0',
+    'github:fork/realtimedb-helpers#semver:^1.0',
     `github:jambonz/realtimedb-helpers#v${NEXT}`
   ]) {
     it(`refuses ${range}, whatever an outdated lock file has`, async () => {
@@ -141,6 +143,9 @@ describe('swap and helpers that are newer than the tested ones', { concurrency: 
     'a version that is greater only as text': ['^0.8.7', npmLock('0.8.9')],
     'a range that also allows older versions': ['^0.8.21 || ^1.0.0'],
     'a commit whose id begins with a digit': ['git+ssh://git@10.0.0.1/helpers.git#9a3bc10'],
+    'a commit whose id has only digits': ['github:fork/realtimedb-helpers#4821907', npmLock('0.8.21')],
+    'a branch that is named after an issue': ['github:fork/realtimedb-helpers#123-ttl', npmLock('0.8.21')],
+    'a repository at an IP address': ['git@10.0.0.1:voice/helpers.git', npmLock('0.8.21')],
     'this package, left over from an earlier swap': [
       '^0.8.21',
       {

@@ -40,16 +40,17 @@ function newestAllowed(spec) {
   return Number.isFinite(newest) ? `0.${newest}` : undefined;
 }
 
+/** A branch, a commit or a host can begin with a number too, so a git tag counts only if it is a whole version. */
+const VERSION_IN_SPEC =
+  /(?:^|^npm:.+@|#semver:|#(?=v?\d+\.\d+\.\d))[\^~>=v\s]*(\d+)(?:\.(\d+))?(?:\.(\d+))?(?![\da-z])/i;
+
 /**
  * @param {string} spec a range, an alias, a git tag or a tarball
  * @returns {string[]} the oldest version that each of its alternatives allows
  */
 const oldestAllowed = (spec) =>
   spec.split('||').map((range) => {
-    const [, major = 0, minor = 0, patch = 0] =
-      /(?:^\s*|[@#](?:semver:)?)[\^~>=v\s]*(\d+)(?:\.(\d+))?(?:\.(\d+))?(?![\da-z])/i.exec(
-        range.replace(/\/\/[^#]*/, '')
-      ) ?? [];
+    const [, major = 0, minor = 0, patch = 0] = VERSION_IN_SPEC.exec(range) ?? [];
     return `${major}.${minor}.${patch}`;
   });
 
