@@ -159,6 +159,18 @@ describe('swap --undo', { concurrency: 2 }, () => {
       await assertRestores(app, '^0.8.25', '0.8.25');
     });
 
+    it(`the next swap warns if the merged release has untested helpers, after a swap ${how}`, async () => {
+      const app = appWith('^0.8.13', '0.8.13');
+      app.commit();
+      commitOnBranch(app, 'release', '^0.8.13', '0.8.99');
+      await swap(app);
+      app.commit();
+      assert.doesNotMatch((await app.swap()).output, /WARNING/);
+      app.git('merge', '--no-edit', '--strategy=ours', 'release');
+      assert.match((await app.swap()).output, /WARNING .* 0\.8\.99, but .* tested only up to/);
+      assert.doesNotMatch((await app.swap('--allow-newer')).output, /WARNING/);
+    });
+
     it(`ignores a branch with older helpers that was merged after a swap ${how}`, async () => {
       const app = appWith('^0.8.13', '0.8.13');
       app.commit();

@@ -306,6 +306,7 @@ function presentHelpers(dir) {
 }
 
 module.exports = {
+  fromHistory,
   helpersBeforeSwap,
   isVersion,
   lockedIn,

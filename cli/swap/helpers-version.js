@@ -84,6 +84,19 @@ function refuseUntested(spec, resolved = '') {
 }
 
 /**
+ * After a merge, the app is swapped already, and a refusal would not protect it.
+ * @param {string} [version] of the helpers in the newest commit that is not swapped
+ * @returns {string[]} warnings
+ */
+function checkMergedVersion(version = '') {
+  if (!isNewerThanTested(version)) return [];
+  return [
+    `Without the swap, this app uses ${HELPERS} ${version}, but ${OURS} ${OUR_VERSION} was tested only up to ` +
+      `${TESTED_HELPERS}. A newer version can have other functions, or store other data. Update this package.`
+  ];
+}
+
+/**
  * Throws if the app uses a version whose functions this package does not have.
  * @param {string} spec of the helpers in the app's package.json
  * @param {string} [resolved] the version that is locked or installed
@@ -112,4 +125,11 @@ function checkOldVersion(spec, resolved) {
   ];
 }
 
-module.exports = { checkOldVersion, compareVersions, hasSpeechFunctions, isBelow, refuseUntested };
+module.exports = {
+  checkMergedVersion,
+  checkOldVersion,
+  compareVersions,
+  hasSpeechFunctions,
+  isBelow,
+  refuseUntested
+};

@@ -6,9 +6,9 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { CommandLineError } = require('../terminal/command-line-error');
-const { presentHelpers, undoFileText } = require('./before-swap');
+const { fromHistory, presentHelpers, undoFileText } = require('./before-swap');
 const { checkDeletion, checkImages, planImages } = require('./build-files');
-const { checkOldVersion, refuseUntested } = require('./helpers-version');
+const { checkMergedVersion, checkOldVersion, refuseUntested } = require('./helpers-version');
 const { withoutOverridden } = require('./lock-files/pnpm');
 const { withoutHelpers } = require('./lock-files/yarn');
 const { ALIAS, HELPERS, UNDO_FILE, WORKSPACE_FILE } = require('./names');
@@ -101,6 +101,8 @@ function planChange(dir, { undo, spec, vendor, 'allow-newer': allowsNewer }) {
   const back = undo && wasSwapped ? planUndo(dir, spec) : undefined;
   const first = undo || wasSwapped ? undefined : planFirstSwap(dir, allowsNewer);
   const warnings = (back ?? first)?.warnings ?? [];
+  if (wasSwapped && !undo && !allowsNewer)
+    warnings.push(...checkMergedVersion(fromHistory(dir)?.locked?.version));
   const systems = vendor ? systemsIn(vendor) : systemsOfSpec(dir, spec ?? entries[0].range);
 
   // Change the dependency in each section of package.json.
