@@ -257,6 +257,26 @@ describe('in an outage', { concurrency: true }, async () => {
     assert.deepEqual(await Promise.race([newest, sleep(12_000, 'pending', { ref: false })]), []);
   });
 
+  for (const [when, prepare] of Object.entries({
+    'if it has waited behind another write': async (app) => {
+      app.addKey('k', 'v');
+      await pollUntil(async () => /NOREPLICAS/.test(await app.server.cli('INFO', 'errorstats')));
+    },
+    'if a retry is in flight at the deadline': ({ server }) => {
+      sleep(9000).then(() => server.pause());
+      sleep(11_500).then(() => server.resume());
+    }
+  })) {
+    it(`a refused removal gets no second deadline ${when}`, { skip: noRefusal }, async (t) => {
+      const app = await setUp(t, 'a', { commandDeadline: 10_000 });
+      await FAULTS['refused writes'](app);
+      await prepare(app);
+      const taken = app.retrieveByPatternSortedSet('q', '*a');
+      assert.deepEqual(await Promise.race([taken, sleep(18_000, 'pending', { ref: false })]), []);
+      assert.equal(await app.left(), 'a');
+    });
+  }
+
   it('calls keep joining while scans succeed and removals are refused', async (t) => {
     const app = await setUp(t, 'a', { commandDeadline: 8000 });
     const ask = () => app.retrieveByPatternSortedSet('q', '*a');
