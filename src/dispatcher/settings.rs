@@ -31,6 +31,9 @@ impl Settings {
     }
 
     /// Returns the name and the value of the limit of the offline queue that `request` would exceed.
+    ///
+    /// The last request may cross the limit of bytes. Otherwise a small `DEL` would still fit after the large `SET` that
+    /// copies its value has been rejected.
     pub fn exceeded_limit(
         &self,
         queue: &Queue,
@@ -38,7 +41,7 @@ impl Settings {
     ) -> Option<(&'static str, usize)> {
         if queue.waiting().len() >= self.limits.commands {
             Some(("queueMaxCommands", self.limits.commands))
-        } else if queue.waiting_bytes() + request.len() > self.limits.bytes {
+        } else if queue.waiting_bytes().max(request.len()) > self.limits.bytes {
             Some(("queueMaxBytes", self.limits.bytes))
         } else {
             None
