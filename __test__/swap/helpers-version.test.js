@@ -28,6 +28,40 @@ async function swap(range, files = {}, ...flags) {
   return { code, isChanged, output: inOneLine(stdout + stderr) };
 }
 
+describe("swap and the app's own changes of the helpers", { concurrency: 2 }, () => {
+  const manifest = (more) => ({
+    'package.json': JSON.stringify({ dependencies: { [HELPERS]: '^0.8.21' }, ...more })
+  });
+  const patched = { patchedDependencies: { [`${HELPERS}@0.8.21`]: 'one.patch' } };
+  const PATCH = /WARNING The app patches/;
+  const OVERRIDE = /WARNING "overrides" also has .* EOVERRIDE/;
+
+  for (const [title, files, expected, range = '^0.8.21'] of [
+    ['patch-package', { 'patches/@jambonz+realtimedb-helpers+0.8.21.patch': '' }, PATCH],
+    ['a patch of npm', manifest(patched), PATCH],
+    ['a patch of an older pnpm', manifest({ pnpm: patched }), PATCH],
+    [
+      'a patch of pnpm',
+      { 'pnpm-workspace.yaml': `patchedDependencies:\n  '${HELPERS}': one.patch\n` },
+      PATCH
+    ],
+    ['a patch of yarn', {}, PATCH, `patch:${HELPERS}@npm%3A0.8.21#~/one.patch`],
+    ['a nested override', manifest({ overrides: { [HELPERS]: { '.': '^0.8.21' } } }), OVERRIDE],
+    ['an override for a range', manifest({ overrides: { [`${HELPERS}@^0.8.0`]: '^0.8.21' } }), OVERRIDE],
+    ["an override of the helpers' ioredis", manifest({ overrides: { [HELPERS]: { ioredis: '5.3.2' } } })],
+    [
+      'patches of other packages',
+      { 'patches/debug+4.4.3.patch': '', 'pnpm-workspace.yaml': 'patchedDependencies:\n' }
+    ]
+  ]) {
+    it(`${expected ? 'warns' : 'does not warn'} of ${title}`, async () => {
+      const { code, output } = await swap(range, files);
+      assert.equal(code, 0, output);
+      assert.match(output, expected ?? /^(?!.*WARNING)/);
+    });
+  }
+});
+
 describe('swap and old versions of the helpers', { concurrency: 2 }, () => {
   const refused = [
     ['^0.6.3'],

@@ -14,6 +14,7 @@ const { withoutHelpers } = require('./lock-files/yarn');
 const { ALIAS, HELPERS, UNDO_FILE, WORKSPACE_FILE } = require('./names');
 const { NEEDED_WORKSPACE, neededTarball } = require('./needed-files');
 const { hasOurOverride, presentOverride } = require('./override');
+const { checkOwnChanges } = require('./own-changes');
 const {
   ENCODING,
   helperDependencies,
@@ -79,6 +80,7 @@ function planFirstSwap(dir, allowsNewer) {
   const version = helpers.locked?.version;
   const warnings = helpers.dependencies.flatMap(({ range }) => checkOldVersion(range, version));
   if (!allowsNewer) refuseUntested(helpers.dependencies[0].range, version);
+  warnings.push(...checkOwnChanges(dir));
   return { edits: [editOf(dir, UNDO_FILE, () => undoFileText(helpers))], warnings };
 }
 
