@@ -1,6 +1,6 @@
 'use strict';
 
-// On musl, the addon reuses large blocks of memory. `npm test -- --musl` runs these tests.
+// On Linux, the addon reuses large blocks of memory.
 
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
@@ -37,8 +37,11 @@ async function faultsOf(command) {
   return Math.min(...rounds);
 }
 
-describe('large values on musl', { skip: host().libc !== 'musl' && 'not applicable without musl' }, () => {
-  it('leave no memory behind in a process that sends nothing after a burst', async (t) => {
+describe('large values', { skip: process.platform !== 'linux' && 'not applicable without Linux' }, () => {
+  // glibc keeps free memory that lies below a block in use, with any allocator.
+  const skip = host().libc !== 'musl' && 'not applicable without musl';
+
+  it('leave no memory behind in a process that sends nothing after a burst', { skip }, async (t) => {
     const { client } = await clientWithPrompt(t);
     const before = process.memoryUsage.rss();
     await Promise.all(Array.from({ length: 500 }, () => client.get('prompt')));

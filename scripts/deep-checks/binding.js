@@ -25,6 +25,7 @@ const TEST_LIMIT_MS = 5 * 60_000;
 const FILES = /^(?:binding|client|commands|connection|dispatcher|failover|resp|session)\/.*\.test\.js$/;
 const SKIPPED = new Set([
   // These measure memory or speed.
+  'binding/allocator.test.js',
   'binding/back-pressure.test.js',
   'binding/collection.test.js',
   'client/outage-memory.test.js',
@@ -35,10 +36,10 @@ const SKIPPED = new Set([
   'session/clocks.test.js'
 ]);
 
-/** A stable compiler accepts sanitizer flags only with this setting. */
+/** A stable compiler accepts sanitizer flags only with the first setting. `sanitized` turns off the reuse of blocks. */
 const BUILD_ENV = {
   RUSTC_BOOTSTRAP: '1',
-  RUSTFLAGS: '-Zsanitizer=address',
+  RUSTFLAGS: '-Zsanitizer=address --cfg sanitized',
   CARGO_PROFILE_DEV_DEBUG: 'line-tables-only'
 };
 

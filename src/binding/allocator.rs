@@ -1,11 +1,11 @@
-//! The addon's allocator on musl: `malloc`, with large blocks reused for a few seconds.
+//! The addon's allocator on Linux: `malloc`, with large blocks reused for a few seconds.
 //!
-//! musl returns a large block to the kernel as soon as it is freed, so each large request or reply
-//! would cause a page fault for every 4 kB. Only Rust's allocations come here; those of Node.js and
+//! musl returns a large block to the kernel as soon as it is freed, and glibc as soon as a few of them are, so large
+//! requests and replies would cause a page fault for every 4 kB. Only Rust's allocations come here; those of Node.js and
 //! of other addons are not affected.
 //!
-//! The allocator keeps up to 64 MB of freed blocks of 16 kB to 1 MB for reuse. Every two seconds, a task frees those
-//! that were not needed.
+//! The allocator keeps a limited amount of freed blocks of 16 kB to 1 MB for reuse. Every two seconds, a task frees
+//! those that were not needed.
 
 #![allow(unsafe_code, reason = "an allocator deals in raw memory")]
 
@@ -14,26 +14,29 @@ use std::ptr::null_mut;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-/// Whether the addon uses this allocator. The other C libraries reuse large blocks themselves.
-pub(super) const IS_USED: bool = cfg!(target_env = "musl");
+/// Whether the addon uses this allocator. A sanitizer would not notice the use of a block that is only kept.
+pub(super) const IS_USED: bool = cfg!(all(target_os = "linux", not(sanitized)));
 
 /// The range of the block sizes that are reused. musl itself reuses smaller blocks. Larger ones
 /// are mostly buffers that grow in a burst, and keeping each of their sizes would cost much memory.
 const MIN_BLOCK_BYTES: usize = 16 << 10;
 const MAX_BLOCK_BYTES: usize = 1 << 20;
-/// The alignment of `malloc`.
-const BLOCK_ALIGN: usize = 16;
+/// `malloc` and V8 both put a large block just after the start of a page. On some AMD processors, glibc's `memcpy` is
+/// several times slower between such similar offsets.
+const BLOCK_ALIGN: usize = 512;
 /// A block is at most a quarter larger than the allocation that uses it.
 const CLASSES_PER_DOUBLING: usize = 4;
 const CLASSES: usize =
     (MAX_BLOCK_BYTES / MIN_BLOCK_BYTES).ilog2() as usize * CLASSES_PER_DOUBLING + 1;
 
-/// V8 frees large replies only after up to 64 MB of them, and then all at once.
-const MAX_KEPT_BYTES: usize = 64 << 20;
+/// V8 frees large replies only after up to 64 MB of them, and then all at once. glibc needs
+/// help only with the few blocks of the requests in flight. It would use further ones for other
+/// sizes, so keeping them would double the memory that bursts of different values need.
+const MAX_KEPT_BYTES: usize = if cfg!(target_env = "musl") { 64 << 20 } else { 8 << 20 };
 /// A block that was not needed for a whole interval is freed.
 const RELEASE_INTERVAL: Duration = Duration::from_secs(2);
 
-#[cfg_attr(target_env = "musl", global_allocator)]
+#[cfg_attr(all(target_os = "linux", not(sanitized)), global_allocator)]
 static ALLOCATOR: Allocator = Allocator::new();
 
 /// Frees unused blocks for as long as the process runs. This needs a timer, because an idle process
