@@ -46,7 +46,7 @@ describe('the table of deadlines', () => {
     for (const table of tables) assert.equal(refused, inWords(table.refused));
 
     for (const [words, file, name] of [
-      ['A read that may depend on it waits', 'dispatcher/refused.rs', 'MAX_WAIT_MS'],
+      ['A read that may depend on it waits', 'dispatcher/refused/mod.rs', 'MAX_WAIT_MS'],
       ['writes then wait', 'dispatcher/first_replicas.rs', 'MAX_HOLD_MS'],
       ['by holding writes', 'session/machine/election.rs', 'MAX_ELECTION_WAIT_MS']
     ]) {

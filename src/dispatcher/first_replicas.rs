@@ -6,7 +6,7 @@
 //! only read. That write then waits for the replicas, and so do the writes behind it.
 //!
 //! A client that starts just after the failover may not know that the master is new. `NOREPLICAS` is then an ordinary
-//! refusal (`refused.rs`), so the write fails after two seconds if a read of its key is waiting.
+//! refusal (`refused/retries.rs`), so the write fails after two seconds if a read of its key is waiting.
 
 use super::{Flags, Queue, Request};
 use crate::config::ReplicaWait;

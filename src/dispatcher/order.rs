@@ -2,8 +2,9 @@
 //! replicas, and watched transactions for the results of earlier ones.
 //!
 //! **A request may pass an earlier one only if it is known to be independent of it:** it is a plain read of other keys,
-//! or it touches no data. [`Earlier::lets_pass`] is that rule. It applies to waiting requests here, and in `refused.rs`
-//! to those that were already in flight behind a refused one. That file also describes the one exception.
+//! or it touches no data. [`Earlier::lets_pass`] is that rule. It applies to waiting requests here, and in
+//! `refused/retries.rs` to those that were already in flight behind a refused one. `refused/kept_writes.rs` has the one
+//! exception.
 
 use super::{Flags, Hold, Queue, RefusedRequests, Request};
 use std::collections::HashSet;
