@@ -28,7 +28,7 @@ impl RefusedRequests {
     /// each connection. Behind a write of its own pipeline it stays, because its caller waits for that write anyway.
     pub fn overtaking(&self, request: &Request) -> Overtaking {
         let may_overtake =
-            request.flags.may_overtake() && !request.flags.contains(Flags::FOLLOWS_STORE);
+            request.flags.may_overtake() && !request.flags.contains(Flags::DEPENDS_ON_WRITE);
         match self.writes.as_ref().filter(|_| may_overtake && self.is_keeping_writes()) {
             Some(writes) if writes.confirmed >= request.submitted + MAX_WAIT_MS => Overtaking::All,
             // The node may have become a master since its last refusal, so the next trial decides.

@@ -88,7 +88,7 @@ fn a_message_overtakes_and_so_does_a_read_behind_a_blocking_pop() {
 #[test]
 fn a_read_waits_with_the_write_of_its_pipeline() {
     let mut harness = refused(true, READONLY);
-    harness.submit(&[("get k", READ | Flags::FOLLOWS_STORE)]);
+    harness.submit(&[("get k", READ | Flags::DEPENDS_ON_WRITE)]);
     assert_eq!(next_event(&mut harness, READONLY, 40), None);
     harness.connect(0, "next", "role:master");
     assert_eq!(harness.sent(), "incr k; get k");
