@@ -3,56 +3,49 @@
 // With `close-on-replica-write`, ElastiCache closes the connection of a client that writes to a demoted primary.
 
 const assert = require('node:assert/strict');
-const { afterEach, it } = require('node:test');
-const { RespParser } = require('../../scripts/servers/resp-parser');
-const { clientGroup } = require('../support/fixtures');
-const { startMockServer } = require('../support/mock-server');
+const { it } = require('node:test');
+const { demotionFor } = require('../support/demotion');
+const { clientFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
-const { create, disconnectAll } = clientGroup();
-afterEach(disconnectAll);
-
-const MASTER = '*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n';
-const REPLICA = '*5\r\n$5\r\nslave\r\n$8\r\n10.0.0.2\r\n:6379\r\n$9\r\nconnected\r\n:0\r\n';
-const REPLIES = { get: '$3\r\nyes\r\n', incr: ':1\r\n', info: '$0\r\n\r\n' };
-
-/** The first connection begins before the demotion. New connections reach a master once `hasMoved` is set. */
-async function demotedPrimary(t, lastWords) {
-  const address = { hasMoved: false, connections: 0, closes: 0 };
-  const server = await startMockServer({
-    onConnect(socket) {
-      const [parser, isReplica] = [new RespParser(), !address.hasMoved];
-      const isFirst = ++address.connections === 1;
-      socket.on('data', (chunk) => {
-        for (const { value } of parser.push(chunk)) {
-          const name = String(value[0]).toLowerCase();
-          if (socket.writableEnded) return;
-          if (isReplica && ['set', 'incr'].includes(name)) {
-            address.closes++;
-            socket.end(lastWords);
-          } else if (name === 'role') socket.write(isReplica && !isFirst ? REPLICA : MASTER);
-          else socket.write(REPLIES[name] ?? '+OK\r\n');
-        }
-      });
-    }
-  });
-  t.after(() => server.stop());
-  return { address, client: create({ host: '127.0.0.1', port: server.port }) };
+/** Returns a client whose primary has been demoted. `events` gets its events `close`, and the messages of its errors. */
+async function demoted(t, closing) {
+  const { address, demote, move, proxy } = await demotionFor(t, closing);
+  const { client } = clientFor(t, address);
+  const events = [];
+  client.on('close', () => events.push('close')).on('error', ({ message }) => events.push(message));
+  await client.set('c', 'yes');
+  await demote();
+  return { client, events, move, proxy };
 }
 
-for (const [how, lastWords, closes] of [
-  ['after the refusal', "-READONLY You can't write against a read only replica.\r\n", 1],
-  ['without a reply', '', 2]
+for (const [closing, closes] of [
+  ['after the refusal', ['close']],
+  ['without a reply', ['close', 'close']]
 ]) {
-  it(`writes wait for the next master if a replica closes the connection ${how}`, async (t) => {
-    const { address, client } = await demotedPrimary(t, lastWords);
+  it(`writes wait for the next master if a replica closes the connection ${closing}`, async (t) => {
+    const { client, events, move, proxy } = await demoted(t, closing);
     const writes = [client.set('a', 1), client.set('b', 2)];
     assert.equal(await client.get('c'), 'yes');
 
-    await pollUntil(() => address.connections > closes + 2);
+    await pollUntil(() => proxy.accepted > closes.length + 2);
     writes.push(client.incr('n'));
     assert.equal(await client.get('c'), 'yes');
-    address.hasMoved = true;
-    assert.deepEqual([await Promise.all(writes), address.closes], [['OK', 'OK', 1], closes]);
+    assert.deepEqual(events, closes);
+    move();
+    assert.deepEqual(await Promise.all(writes), ['OK', 'OK', 1]);
+  });
+
+  it(`so does a transaction that is only sent in part when the connection closes ${closing}`, async (t) => {
+    const { client, events, move, proxy } = await demoted(t, closing);
+    const results = client.multi().set('a', 1).set('large', 'x'.repeat(20e6)).exec();
+
+    await pollUntil(() => proxy.accepted > closes.length + 2);
+    assert.deepEqual(events, closes);
+    move();
+    assert.deepEqual(await results, [
+      [null, 'OK'],
+      [null, 'OK']
+    ]);
   });
 }

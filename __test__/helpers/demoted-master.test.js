@@ -6,21 +6,16 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { Redis } = require('../..');
-const { proxiesFor, redisFor } = require('../support/fixtures');
+const { demotionFor } = require('../support/demotion');
 const { ours } = require('../support/implementations');
-const { REFUSALS } = require('../support/write-refusals');
 
 /** Returns what `open` has connected to an address whose master has then become a replica. */
 async function demoted(t, open = ours, entries = []) {
-  const [old, next] = await Promise.all([redisFor(t), redisFor(t)]);
-  const [address] = (await proxiesFor(t, [old])).proxies;
-  const app = open({ host: address.host, port: address.port });
+  const { address, demote, move, next } = await demotionFor(t);
+  const app = open(address);
   t.after(() => app.client.disconnect());
   await app.client.mset('prompt', 'audio', ...entries);
-  await REFUSALS.READONLY(old);
-  const move = () => {
-    address.target = next;
-  };
+  await demote();
   return { ...app, next, move };
 }
 

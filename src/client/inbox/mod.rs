@@ -109,9 +109,12 @@ impl Inbox {
     fn receive_or_panic(&mut self, client: &Client, connection: &Connection) -> Received {
         let received =
             if client.outbox.is_full() { Received::Part } else { self.read(client, connection) };
-        if matches!(received, Received::End(_)) {
+        if let Received::End(reason) = &received {
             self.finish_login();
-            self.finish_refused_transaction();
+            if self.finish_refused_transaction() {
+                // The transaction may be sent only in part, so no other request may follow it.
+                connection.end(reason.clone());
+            }
         }
 
         // This also applies at the end of the connection: commands with a reply were executed, and must not be retried.
@@ -340,12 +343,16 @@ impl Inbox {
         self.completed.count += 1;
     }
 
-    /// Completes a transaction when the connection ends, if the server has closed it at the refusal of a write.
-    fn finish_refused_transaction(&mut self) {
+    /// Completes a transaction when the connection ends, if the server has closed it at the refusal of a write. Returns
+    /// true in that case.
+    fn finish_refused_transaction(&mut self) -> bool {
         let current = self.current.as_mut().filter(|current| current.missing > 0);
-        if current.is_some_and(|it| it.status.abort_if_read_only(it.expected.flags)) {
+        let is_refused = current.is_some_and(|it| it.status.abort_if_read_only(it.expected.flags));
+        if is_refused {
             self.finish_request();
+            self.completed.is_ended_by_close = true;
         }
+        is_refused
     }
 
     /// Removes the reply that begins at `start` from the tape, because it is not meant for JavaScript.
