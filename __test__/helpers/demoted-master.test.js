@@ -57,6 +57,32 @@ describe('until the address of a demoted master moves', { concurrency: true }, (
     assert.equal(await incrKey('outcalls:account:a'), 1);
   });
 
+  for (const [helper, ...args] of [
+    ['createHash', 'prompt', { sipAddress: '10.0.0.7' }],
+    ['decrKeyIfExists', 'missing']
+  ]) {
+    it(`${helper} does not drop the person before it if it has nothing to write`, async (t) => {
+      const app = await demoted(t);
+      const added = app.addToSortedSet('queue:a:q', 'person');
+      const result = app[helper](...args);
+      assert.equal(await app.sortedSetLength('queue:a:q'), 0);
+      app.move();
+      assert.deepEqual([await added, await app.next.cli('ZCARD', 'queue:a:q')], [1, 1]);
+      await result;
+    });
+  }
+
+  it('a refused script that is not retried does not drop the person before it', async (t) => {
+    const { client, addToSortedSet, sortedSetLength, next, move } = await demoted(t);
+    const added = addToSortedSet('queue:a:q', 'person');
+    // `retrieveByPatternSortedSet` sends such a script.
+    const script = client.withOptions({ retry: 'never' }).eval("return redis.call('DEL', KEYS[1])", 1, 'k');
+    await assert.rejects(script, /READONLY/);
+    assert.equal(await sortedSetLength('queue:a:q'), 0);
+    move();
+    assert.deepEqual([await added, await next.cli('ZCARD', 'queue:a:q')], [1, 1]);
+  });
+
   it('the reads of a pipeline see its write', async (t) => {
     const { client, move } = await demoted(t);
     const results = client.pipeline().set('k', 'v').get('k').get('k').strlen('k').exec();

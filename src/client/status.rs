@@ -52,9 +52,15 @@ impl ExecutionStatus {
         self.aborted && is_refused && !flags.contains(Flags::NO_RETRY)
     }
 
-    /// Returns the refusal if the server has refused the whole request, and the request may be retried.
-    pub fn refusal(self, flags: Flags) -> Option<(Refusal, Box<str>)> {
+    /// True if the server has refused the whole request.
+    pub fn is_refused(&self, flags: Flags) -> bool {
         let is_whole = self.is_error || self.aborted || !flags.contains(Flags::TRANSACTION);
-        self.refused.filter(|_| is_whole && !flags.contains(Flags::NO_RETRY))
+        self.refused.is_some() && is_whole
+    }
+
+    /// Returns the refusal of the whole request, if the request may be retried.
+    pub fn refusal(self, flags: Flags) -> Option<(Refusal, Box<str>)> {
+        let is_retried = self.is_refused(flags) && !flags.contains(Flags::NO_RETRY);
+        self.refused.filter(|_| is_retried)
     }
 }

@@ -314,6 +314,7 @@ impl Inbox {
 
         self.used |= !flags.contains(Flags::INTERNAL);
         let has_failed = status.is_error || status.is_conflict;
+        let may_have_written = flags.contains(Flags::SCRIPT) && !status.is_refused(flags);
         let note = if is_wait {
             Some(Note::Wait {
                 reply: self.take_reply(reply),
@@ -323,7 +324,7 @@ impl Inbox {
             self.signal(NodeSignal::Refused(kind));
             Some(Note::Refused(kind, text))
         } else if has_failed {
-            Some(Note::Failed)
+            Some(Note::Failed { may_have_written })
         } else if flags.contains(Flags::LOADS_SCRIPT) {
             Some(Note::Loaded)
         } else {

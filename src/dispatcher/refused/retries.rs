@@ -181,9 +181,7 @@ impl RefusedRequests {
                 self.retry(request);
                 return None;
             }
-        } else if flags.contains(Flags::SCRIPT)
-            || execution.as_ref().is_none_or(|it| !it.has_failed)
-        {
+        } else if execution.as_ref().is_none_or(|it| !it.has_no_effect) {
             self.reject_before(request.sequence, queue, tape);
         }
         Some(request)
