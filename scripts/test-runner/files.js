@@ -62,6 +62,7 @@ const FOLDERS = new Map([
   ['commands', ['server']],
   ['connection', ['runtime', 'server']],
   ['consumers', ['cli', 'slow']],
+  ['demotion', ['server']],
   ['dispatcher', ['server']],
   ['doctor', ['cli']],
   ['failover', ['sensitive', 'server']],
