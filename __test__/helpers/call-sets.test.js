@@ -3,6 +3,7 @@
 // The set of each account's calls, and the mark that a purge leaves on a large platform.
 
 const assert = require('node:assert/strict');
+const { hash } = require('node:crypto');
 const { once } = require('node:events');
 const { describe, it } = require('node:test');
 const { setImmediate: turn } = require('node:timers/promises');
@@ -166,6 +167,69 @@ describe("beside an API server with 0.8.21, an account's set does not grow forev
     await own.purgeCalls();
     for (let at = 0; at < 10; at++) assert.equal(await own.client.zcard(`${CALL_SET}:account-${at}`), 3);
   });
+});
+
+describe("a feature server prunes an account's set that no purge maintains", { concurrency: true }, () => {
+  const SET = `${CALL_SET}:a`;
+
+  async function checkedKeys(server) {
+    return Number(/cmdstat_exists:calls=(\d+)/.exec(await server.cli('INFO', 'commandstats'))?.[1] ?? 0);
+  }
+
+  it('but not for a few expired calls in its middle', async (t) => {
+    const { own, server } = await setUp(t);
+    const calls = await storeHistory(own.client, 5000, () => 'a');
+    await own.purgeCalls();
+    await own.client.del(calls.slice(2500, 2700).map(({ key }) => key));
+    await server.cli('CONFIG', 'RESETSTAT');
+
+    for (let at = 0; at < 250; at++) await setStatus(own, 'a', `call-${at}`);
+    const checked = await checkedKeys(server);
+    assert.ok(checked > 0 && checked < 10, `${checked} EXISTS`);
+    assert.equal(await own.client.zcard(SET), 5250);
+  });
+
+  /** A number from 0 to 1 that depends only on the call, and has no short period. */
+  const chanceOf = (at) => hash('sha1', String(at), 'buffer').readUInt32BE() / 2 ** 32;
+  const CALLS = 12_000;
+
+  // Each function returns for how many further calls the record of a call stays.
+  for (const [title, lifetimeOf] of Object.entries({
+    'all calls are short': () => 20,
+    'all calls are equally long': () => 1000,
+    'the lifetimes are mixed': (at) => Math.ceil(-2000 * Math.log(chanceOf(at))),
+    'short and long calls take turns': (at) => (at % 2 ? 5 : 2000),
+    'a few calls are very long': (at) => (chanceOf(at) < 0.03 ? CALLS : 50),
+    'very long calls begin together': (at) => (at >= 1000 && at < 1500 ? CALLS : 50)
+  })) {
+    it(`if ${title}`, async (t) => {
+      const { own, server, logger } = await setUp(t);
+      const expiring = Map.groupBy(Array(CALLS).keys(), (at) => at + lifetimeOf(at));
+      const keyOf = (at) => `call:a:${at}`;
+      const live = new Set();
+      let [mostLive, largest] = [0, 0];
+
+      for (let at = 0; at < CALLS; at++) {
+        const expired = (expiring.get(at) ?? []).map(keyOf);
+        for (const key of expired) live.delete(key);
+        mostLive = Math.max(mostLive, live.add(keyOf(at)).size);
+        const [size] = await Promise.all([
+          own.client.zcard(SET),
+          setStatus(own, 'a', String(at)),
+          expired.length > 0 && own.client.del(expired)
+        ]);
+        largest = Math.max(largest, size);
+      }
+
+      // About twice the live calls is usual, but several checks in a row can meet a live call in the middle.
+      assert.ok(largest < 3 * mostLive + 1500, `${largest} entries for ${mostLive} calls`);
+      const checked = await checkedKeys(server);
+      assert.ok(checked < 3 * CALLS, `${checked} EXISTS for ${CALLS} calls`);
+      for (const set of [SET, CALL_SET])
+        assert.deepEqual(live.difference(new Set(await own.client.zrange(set, 0, -1))), new Set());
+      assert.deepEqual(logger.lines.error, []);
+    });
+  }
 });
 
 it('the check of a set logs nothing if the app quits meanwhile', async (t) => {

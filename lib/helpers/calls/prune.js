@@ -2,7 +2,7 @@
 
 // A purge or `deleteCall` by realtimedb-helpers before 0.8.26 leaves the entry in the account's set. That set would
 // then grow forever, because each new call and each purge renews its expiry. So the apps that add entries prune a set
-// once half of its calls have expired.
+// once about half of its calls have expired.
 
 const { cleanUp } = require('../multi-step/clean-up');
 const { PIPELINE_SIZE } = require('../multi-step/pages');
@@ -17,6 +17,8 @@ const { entriesByScore } = require('./score-pages');
 
 /** This is a prime, so that accounts whose calls take turns are all checked. */
 const CALLS_PER_CHECK = 101;
+/** If a fifth of the calls have expired, at random, one such sample in 7,000 suggests that half of them have. */
+const SAMPLES = 32;
 /** Each set needs three round trips, and most sets are small. */
 const SETS_IN_FLIGHT = 20;
 
@@ -30,14 +32,29 @@ async function prune(client, set) {
 }
 
 /**
- * The set is ordered by time. If the call in its middle has expired, so has about half of them.
+ * @param {Client} client
+ * @param {string} set
+ * @param {number} size of the set
+ * @param {number} samples the number of entries to check, which are evenly spaced. A single one is in the middle
+ * @returns {Promise<boolean>} whether at least half of those calls have expired
+ */
+async function isHalfExpired(client, set, size, samples) {
+  const ranks = Array.from({ length: samples }, (_, at) => Math.floor(((at + 0.5) * size) / samples));
+  const keys = (await Promise.all(ranks.map((rank) => client.zrange(set, rank, rank)))).flat();
+  // EXISTS counts a key as often as it is named, so a set may be smaller than the sample.
+  return keys.length > 0 && 2 * Number(await client.exists(keys)) <= keys.length;
+}
+
+/**
+ * The set is ordered by time, so the call in its middle is normally live until about half of them have expired. But a
+ * short call expires before older ones, and pruning checks every entry. So a larger sample has to agree.
  * @param {Client} client
  * @param {string} set
  */
-async function pruneIfMiddleExpired(client, set) {
-  const middle = Math.floor(Number(await client.zcard(set)) / 2);
-  const [key] = await client.zrange(set, middle, middle);
-  if (key !== undefined && Number(await client.exists(key)) === 0) await prune(client, set);
+async function pruneIfHalfExpired(client, set) {
+  const size = Number(await client.zcard(set));
+  if ((await isHalfExpired(client, set, size, 1)) && (await isHalfExpired(client, set, size, SAMPLES)))
+    await prune(client, set);
 }
 
 /**
@@ -49,7 +66,7 @@ function countNewCall({ client, logger, state }, accountSid) {
   if (++state.newCalls !== CALLS_PER_CHECK) return;
   cleanUp(client, logger, 'updateCallStatus', async (optional) => {
     try {
-      await pruneIfMiddleExpired(optional, makeAccountCallSetKey(accountSid));
+      await pruneIfHalfExpired(optional, makeAccountCallSetKey(accountSid));
     } catch (/** @type {any} */ error) {
       // The client logs an outage itself, and there may have been nothing to remove.
       if (error?.name === 'ReplyError') throw error;
