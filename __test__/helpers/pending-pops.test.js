@@ -257,25 +257,44 @@ describe('in an outage', { concurrency: true }, async () => {
     assert.deepEqual(await Promise.race([newest, sleep(12_000, 'pending', { ref: false })]), []);
   });
 
-  for (const [when, prepare] of Object.entries({
-    'if it has waited behind another write': async (app) => {
-      app.addKey('k', 'v');
-      await pollUntil(async () => /NOREPLICAS/.test(await app.server.cli('INFO', 'errorstats')));
-    },
-    'if a retry is in flight at the deadline': ({ server }) => {
-      sleep(9000).then(() => server.pause());
-      sleep(11_500).then(() => server.resume());
-    }
-  })) {
-    it(`a refused removal gets no second deadline ${when}`, { skip: noRefusal }, async (t) => {
+  describe('a refused removal gets no second deadline', { concurrency: true, skip: noRefusal }, () => {
+    const untilRefused = ({ server }, times) =>
+      pollUntil(
+        async () => /NOREPLICAS:count=(\d+)/.exec(await server.cli('INFO', 'errorstats'))?.[1] >= times
+      );
+
+    async function refusingApp(t, hasScripts) {
       const app = await setUp(t, 'a', { commandDeadline: 10_000 });
+      if (!hasScripts) await app.server.cli('ACL', 'SETUSER', 'default', '-eval');
+      // The helpers learn from this call whether they can use scripts.
+      await app.incrKey('counter');
       await FAULTS['refused writes'](app);
-      await prepare(app);
-      const taken = app.retrieveByPatternSortedSet('q', '*a');
-      assert.deepEqual(await Promise.race([taken, sleep(18_000, 'pending', { ref: false })]), []);
-      assert.equal(await app.left(), 'a');
+      return app;
+    }
+
+    /** A second deadline would end after 20 seconds. */
+    const take = (app) =>
+      Promise.race([app.retrieveByPatternSortedSet('q', '*a'), sleep(18_000, 'pending', { ref: false })]);
+
+    for (const hasScripts of [true, false]) {
+      it(`if it has waited behind another write, ${hasScripts ? 'with' : 'without'} scripts`, async (t) => {
+        const app = await refusingApp(t, hasScripts);
+        app.addKey('k', 'v');
+        await untilRefused(app, 1);
+        assert.deepEqual([await take(app), await app.left()], [[], 'a']);
+      });
+    }
+
+    it('if a retry is in flight at the deadline', async (t) => {
+      const app = await refusingApp(t, true);
+      const taken = take(app);
+      await untilRefused(app, 3);
+      const endHang = FAULTS['a hang'](app);
+      await pollUntil(() => app.client.stats().errors.ERR_REDIS_DEADLINE > 0, { timeout: 30_000 });
+      endHang();
+      assert.deepEqual([await taken, await app.left()], [[], 'a']);
     });
-  }
+  });
 
   it('calls keep joining while scans succeed and removals are refused', async (t) => {
     const app = await setUp(t, 'a', { commandDeadline: 8000 });
