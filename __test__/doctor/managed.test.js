@@ -17,7 +17,7 @@ const { sharedPort } = require('../support/shared-port');
 const { adviceIn, reportOn } = require('./reports');
 
 const ONLY_FOR_OWN_SERVERS =
-  /CONFIG (?:SET|REWRITE)|requirepass|redis\.conf|rename-command|UNPAUSE|(?:add|use) Sentinels|setup|open file|data directory|server's (?:disk|log)|all machines|high-availability\.md|single point of failure/;
+  /CONFIG (?:SET|REWRITE)|requirepass|redis\.conf|rename-command|UNPAUSE|(?:add|use) Sentinels|setup|open file|data directory|server's (?:disk|log)|all machines/;
 
 const environment = ({ host, port }, more) => ({ JAMBONES_REDIS_HOST: `${host}:${port}`, ...more });
 
@@ -52,6 +52,18 @@ for (const service of Object.keys(SERVICES)) {
   });
 }
 
+it('doctor calls a Redis whose CONFIG is renamed a single point of failure, unless it is managed', async (t) => {
+  const server = await redisFor(t, { args: ['rename-command CONFIG ""'] });
+  const { stdout } = await runCommand(['doctor', '--verbose'], { env: environment(server) });
+  const [verdict, rest] = inOneLine(stdout).split('Examined');
+  for (const part of [verdict, rest])
+    assert.match(part, /a single point of failure, unless a managed service/);
+  assert.match(
+    rest,
+    /If you run this Redis yourself, see \S+high-availability\.md.* For a managed service, see/
+  );
+});
+
 for (const rule of ['-@admin', '-@dangerous +keys']) {
   it(`doctor does not take a server for a managed one because its ACL user has ${rule}`, async (t) => {
     const server = await redisFor(t);
@@ -72,7 +84,7 @@ it('doctor says what NOREPLICAS needs, also if the server hides its settings', (
 for (const [fields, expected] of [
   [
     { policy: undefined, evicted: 76 },
-    /has evicted 76 keys since it started \(maxmemory unknown, unknown policy\)/
+    /has evicted 76 keys since it started \(maxmemory unknown, policy unknown\)/
   ],
   [{ policy: 'volatile-lru' }, /evicts call state .* \(maxmemory unknown, volatile-lru\)/],
   [{ policy: 'noeviction' }, /^(?!.*WARNING)/],
@@ -90,9 +102,11 @@ it('doctor asks for TLS, not for another password, if the server refuses plain t
   const server = await startMockServer({ tls: { cert: fs.readFileSync(cert), key: fs.readFileSync(key) } });
   t.after(() => server.stop());
   const azure = await sharedPort(t, server, { plainReply: '-ERR unencrypted connection is prohibited\r\n' });
-  const env = environment(azure, { JAMBONES_REDIS_PASSWORD: 'secret' });
-  const { stdout } = await runCommand(['doctor'], { env });
-  assert.match(inOneLine(stdout), /it expects TLS.* set ENABLE_JAMBONES_REDIS_TLS=1/);
+  for (const login of [{ JAMBONES_REDIS_PASSWORD: 'secret' }, {}]) {
+    const { stdout } = await runCommand(['doctor'], { env: environment(azure, login) });
+    assert.match(inOneLine(stdout), /it expects TLS.* set ENABLE_JAMBONES_REDIS_TLS=1/);
+    assert.doesNotMatch(stdout, /password/i);
+  }
 });
 
 it('doctor names an invalid JAMBONES_REDIS_SOCKET_TIMEOUT', async () => {

@@ -1,8 +1,8 @@
 'use strict';
 
 // A managed service, such as ElastiCache, has no redis.conf, no CONFIG SET and no Sentinels, and may have a failover
-// that doctor cannot see. Only ElastiCache names itself in INFO, but each service hides its settings. So does a server
-// that has renamed CONFIG, and the advice here therefore has to suit the operators of both.
+// that doctor cannot see. Not every service names itself in INFO, but each hides its settings. So does a server that has
+// renamed CONFIG, and the texts here therefore have to suit the operators of both.
 
 const { DOCS } = require('../shared/docs');
 const { writeErrorCode } = require('../facts/server-state');
@@ -13,6 +13,9 @@ const { credentialVariables } = require('./settings');
 /** @import { Finding, FindingId } from './types' */
 
 const PAGE = `${DOCS}/managed.md`;
+
+/** Doctor sees neither the failover of a service nor, on some services, the replicas. */
+const SINGLE_UNLESS_MANAGED = 'a single point of failure, unless a managed service provides the failover';
 
 const MORE_MEMORY = 'Give Redis more memory: a higher maxmemory, or a larger instance of a managed service.';
 const DISK = 'Repair the storage of Redis. For a managed service, report this to its provider.';
@@ -99,7 +102,7 @@ function withManagedService(facts, findings) {
 
   const advised = findings.map((finding) => {
     if (finding.id === 'standalone')
-      return { ...finding, text: 'no Sentinels: the apps use a single address' };
+      return { ...finding, text: `no Sentinels: this Redis is ${SINGLE_UNLESS_MANAGED}` };
     // If the ACL does not deny INFO, no permission would show the role.
     if (finding.id === 'role-unknown' && !node.unseen.includes('INFO'))
       return about(node.address, ok('node', `${node.address} does not report its role`));
@@ -114,4 +117,4 @@ const mayBeManaged = (findings) => findings.some(({ id }) => id === 'settings-hi
 
 const MANAGED_HINT = `For a managed service, see ${PAGE}`;
 
-module.exports = { MANAGED_HINT, mayBeManaged, withManagedService };
+module.exports = { MANAGED_HINT, SINGLE_UNLESS_MANAGED, mayBeManaged, withManagedService };

@@ -25,7 +25,7 @@ const megabytes = (bytes) => `${Math.round(bytes / MEGABYTE)} MB`;
 function checkEviction({ address, policy, maxmemory, usedMemory = 0, evicted = 0, write }) {
   // Redis Enterprise, on which Azure runs, may leave its limit and its policy out of INFO.
   const size = maxmemory === 0 ? 'no maxmemory' : `maxmemory ${maxmemory ? megabytes(maxmemory) : 'unknown'}`;
-  const limit = `${size}, ${policy ?? 'unknown policy'}`;
+  const limit = `${size}, ${policy ?? 'policy unknown'}`;
 
   if (evicted > 0) {
     return [

@@ -21,14 +21,16 @@ const { oldRedisAdvice } = require('./missing-master');
 /**
  * @param {{works: boolean | null}} verdict
  * @param {Finding[]} findings
- * @returns {string[]} a link to the migration guide, or to the page for managed services, if a standalone Redis works
+ * @returns {string[]} if a standalone Redis works, a link to the migration guide, and another one if it may be managed
  */
 function migrationHint({ works }, findings) {
   const has = (/** @type {FindingId} */ wanted) => findings.some(({ id }) => id === wanted);
   if (!works || !has('standalone') || has('move-unfinished')) return [];
-  if (mayBeManaged(findings)) return ['', MANAGED_HINT];
   const directClients = findings.filter(({ id }) => id === 'client-direct').map(({ text }) => `${text}.`);
-  return ['', `To migrate from one Redis to three without downtime, see ${PAGE}`, ...directClients];
+  if (!mayBeManaged(findings))
+    return ['', `To migrate from one Redis to three without downtime, see ${PAGE}`, ...directClients];
+  const ownRedis = `If you run this Redis yourself, see ${PAGE} to migrate to three servers.`;
+  return ['', ownRedis, ...directClients, '', MANAGED_HINT];
 }
 
 /**

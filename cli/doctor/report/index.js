@@ -5,7 +5,7 @@ const { counted, paragraph } = require('../../terminal/text');
 const { kindOf } = require('../../checks/finding');
 const { COMMAND } = require('../../checks/commands');
 const { isDoubt } = require('../../checks/failover');
-const { mayBeManaged } = require('../../checks/managed');
+const { SINGLE_UNLESS_MANAGED, mayBeManaged } = require('../../checks/managed');
 const { migrationHint } = require('../../checks/migration');
 const { partsOf } = require('../../checks/urgent-advice');
 const { mergeSimilar } = require('./merge-similar');
@@ -102,7 +102,7 @@ function verdictText({ works, survives }, findings) {
   if (findings.some(({ id }) => id === 'proxy'))
     return 'jambonz works with this Redis. To check failover, run doctor with the Sentinel variables.';
   if (mayBeManaged(findings))
-    return 'jambonz works with this Redis. Without Sentinels, doctor cannot check a failover.';
+    return `jambonz works with this Redis. Without Sentinels, Redis is ${SINGLE_UNLESS_MANAGED}.`;
   if (survives === null && findings.some(isDoubt))
     return 'jambonz works with this Redis, but doctor cannot tell whether it would survive a failover.';
   if (survives === null)
