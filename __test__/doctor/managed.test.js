@@ -4,10 +4,11 @@
 
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
-const { describe, it } = require('node:test');
+const { it } = require('node:test');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { makeCertificates } = require('../../scripts/servers/tls-certificates');
 const { failedReach, standaloneFacts } = require('../support/doctor-facts');
+const { ONLY_FOR_OWN_SERVERS } = require('../support/doctor-managed-cases');
 const { complaints, examine } = require('../support/examine');
 const { redisFor } = require('../support/fixtures');
 const { SERVICES, managedService } = require('../support/managed-services');
@@ -15,9 +16,6 @@ const { startMockServer } = require('../support/mock-server');
 const { inOneLine, runCommand } = require('../support/run-command');
 const { sharedPort } = require('../support/shared-port');
 const { adviceIn, reportOn } = require('./reports');
-
-const ONLY_FOR_OWN_SERVERS =
-  /CONFIG (?:SET|REWRITE)|requirepass|redis\.conf|rename-command|UNPAUSE|(?:add|use) Sentinels|setup|open file|data directory|server's (?:disk|log)|all machines/;
 
 const environment = ({ host, port }, more) => ({ JAMBONES_REDIS_HOST: `${host}:${port}`, ...more });
 
@@ -116,43 +114,9 @@ it('doctor names an invalid JAMBONES_REDIS_SOCKET_TIMEOUT', async () => {
   }
 });
 
-describe("advice for a server that hides its settings, and for one's own server", () => {
-  const node = (fields) => (facts) => Object.assign(facts.nodes[0], fields);
-  const PROBLEMS = {
-    'no memory limit': node({ maxmemory: 0 }),
-    'a failed snapshot': node({ lastSave: 'err' }),
-    'a full disk': node({ write: 'MISCONF Errors writing to the disk' }),
-    'paused writes': node({ write: 'no reply', isWriteUnanswered: true }),
-    'many clients': node({ clients: 90, maxClients: 100 }),
-    'a replica': node({ role: 'replica', write: undefined }),
-    'cluster mode': node({ cluster: true }),
-    'a missing command': node({ failed: { names: ['KEYS'], message: 'ERR unknown command' } }),
-    'no scripts': node({ failed: { names: ['EVAL'], message: 'ERR unknown command' } }),
-    'a wrong clock': node({ clockOffset: 9000 }),
-    'no password': (facts) => Object.assign(facts.configuration, { password: false }),
-    'a needless password': (facts) =>
-      Object.assign(facts.client, { needless: ['it needs no password'], servers: [facts.nodes[0].address] }),
-    'an old certificate': (facts) =>
-      facts.tls.push({ address: facts.nodes[0].address, ok: true, needsRenewal: true, daysLeft: 9 })
-  };
-
-  for (const [title, change] of Object.entries(PROBLEMS)) {
-    it(title, () => {
-      const facts = standaloneFacts();
-      change(facts);
-      const own = adviceIn(facts);
-      assert.match(own.join(), ONLY_FOR_OWN_SERVERS);
-
-      facts.nodes[0].snapshots = undefined;
-      assert.equal(adviceIn(facts).length, own.length);
-      assert.doesNotMatch(inOneLine(reportOn(facts, { verbose: true })), ONLY_FOR_OWN_SERVERS);
-    });
-  }
-
-  it('a server that doctor cannot reach is not taken for a managed one', () => {
-    const facts = standaloneFacts();
-    const { address } = facts.nodes[0];
-    facts.nodes[0] = { address, expected: 'any', reach: failedReach('ECONNREFUSED'), denied: [], unseen: [] };
-    assert.doesNotMatch(reportOn(facts, { verbose: true }), /managed/);
-  });
+it('a server that doctor cannot reach is not taken for a managed one', () => {
+  const facts = standaloneFacts();
+  const { address } = facts.nodes[0];
+  facts.nodes[0] = { address, expected: 'any', reach: failedReach('ECONNREFUSED'), denied: [], unseen: [] };
+  assert.doesNotMatch(reportOn(facts, { verbose: true }), /managed/);
 });

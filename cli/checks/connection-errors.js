@@ -6,6 +6,7 @@ const { fromText } = require('../shared/address');
 const { DOCS, errorCodeUrl } = require('../shared/docs');
 const { messageWithCode } = require('../../lib/errors');
 const { UNREACHABLE_CODE, isFailoverNear, isHung } = require('../facts/server-state');
+const { withManagedAlternative } = require('./managed-alternative');
 const { requirePasswordAdvice } = require('./password-advice');
 const { certificateNameAdvice, clientCertificateAdvice, credentialVariables } = require('./settings');
 
@@ -86,7 +87,10 @@ function credentialAdvice(message, { configuration, isSentinel }) {
   if (!isConfigured)
     advice = `The server requires a password: set ${password}, and ${username} if it has ACL users.`;
   else if (/no password|without any password/.test(message))
-    advice = `The server may have no password set: ${requirePasswordAdvice(configuration, isSentinel, password)}`;
+    advice = withManagedAlternative(
+      `The server may have no password set: ${requirePasswordAdvice(configuration, isSentinel, password)}`,
+      configuration
+    );
   else if (!/WRONGPASS|NOAUTH|invalid password/.test(message))
     advice =
       "The message above gives the server's reason. " +
@@ -126,12 +130,15 @@ function announceAdvice({ announcedBy, configuration }) {
  */
 function connectionAdvice(reach, context) {
   const { code = '', message = '', failedStep, tlsFault, dropped, holders } = reach;
-  const { address, speaksTls, announcedBy, isHostReached, isMaster, isMasterStopped } = context;
+  const { address, configuration, speaksTls, announcedBy, isHostReached, isMaster, isMasterStopped } =
+    context;
   if (holders) {
-    const advice =
+    const advice = withManagedAlternative(
       'Stop the app with the most connections first, because the server accepts no new ones. ' +
-      `On the server, "ss -tn src :${fromText(address).port}" lists all connections. ` +
-      'Then raise maxclients and the open file limit.';
+        `On the server, "ss -tn src :${fromText(address).port}" lists all connections. ` +
+        'Then raise maxclients and the open file limit.',
+      configuration
+    );
     return failedStep === 'tls'
       ? `${PROXY_ADVICE} Otherwise maxclients is the likely cause. ${advice}`
       : advice;
@@ -166,15 +173,16 @@ function connectionAdvice(reach, context) {
   if (code === 'ERR_REDIS_AUTH') return credentialAdvice(message, context);
   if (code === 'ERR_REDIS_TLS' || failedStep === 'tls') return tlsAdvice(tlsFault, context);
   if (/\bBUSY\b/.test(message))
-    return (
+    return withManagedAlternative(
       'SCRIPT KILL stops the script. ' +
-      'If the script has already written data, only SHUTDOWN NOSAVE ' +
-      (isMaster ? `stops it. If you shut the master down, ${LEAVE_STOPPED}` : 'and a restart stop it.')
+        'If the script has already written data, only SHUTDOWN NOSAVE ' +
+        (isMaster ? `stops it. If you shut the master down, ${LEAVE_STOPPED}` : 'and a restart stop it.'),
+      configuration
     );
   if (/protected mode/.test(message))
     return (
       'In protected mode, Redis accepts other hosts only with a password. ' +
-      `Give the apps one, and ${requirePasswordAdvice(context.configuration, context.isSentinel)}`
+      `Give the apps one, and ${requirePasswordAdvice(configuration, context.isSentinel)}`
     );
   if (code === 'ECONNREFUSED' && isMasterStopped) return REFUSED_WITHOUT_START;
   if (code === 'ETIMEDOUT' && hasLookupFailed(reach)) return ADVICE_BY_CODE.EAI_AGAIN;

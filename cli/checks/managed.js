@@ -3,6 +3,8 @@
 // A managed service, such as ElastiCache, has no redis.conf, no CONFIG SET and no Sentinels, and may have a failover
 // that doctor cannot see. Not every service names itself in INFO, but each hides its settings. So does a server that has
 // renamed CONFIG, and the texts here therefore have to suit the operators of both.
+//
+// `__test__/doctor/managed-advice.test.js` fails if a finding needs other advice here, and has none.
 
 const { DOCS } = require('../shared/docs');
 const { writeErrorCode } = require('../facts/server-state');

@@ -2,6 +2,8 @@
 
 // Advice has to name the variable that the app really uses, and several settings can come from more than one.
 
+const { withManagedAlternative } = require('./managed-alternative');
+
 /** @typedef {import('../connection/types').ConfigurationFacts} ConfigurationFacts */
 
 /**
@@ -35,11 +37,15 @@ function untrustedCaAdvice({ variables, extraCaCerts }) {
 }
 
 /** @param {ConfigurationFacts} configuration */
-const clientCertificateAdvice = ({ variables, unpaired }) =>
-  variables.JAMBONES_REDIS_TLS_CERT_FILE && !unpaired
-    ? 'The server does not accept the client certificate in JAMBONES_REDIS_TLS_CERT_FILE. ' +
-      'Use one that was issued by the CA in its tls-ca-cert-file.'
-    : 'The server requires a client certificate: set JAMBONES_REDIS_TLS_CERT_FILE and JAMBONES_REDIS_TLS_KEY_FILE.';
+function clientCertificateAdvice(configuration) {
+  if (!configuration.variables.JAMBONES_REDIS_TLS_CERT_FILE || configuration.unpaired)
+    return 'The server requires a client certificate: set JAMBONES_REDIS_TLS_CERT_FILE and JAMBONES_REDIS_TLS_KEY_FILE.';
+  return withManagedAlternative(
+    'The server does not accept the client certificate in JAMBONES_REDIS_TLS_CERT_FILE. ' +
+      'Use one that was issued by the CA in its tls-ca-cert-file.',
+    configuration
+  );
+}
 
 /** @param {ConfigurationFacts} configuration */
 const certificateNameAdvice = ({ variables }) =>

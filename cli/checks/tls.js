@@ -7,6 +7,7 @@ const { DOCS } = require('../shared/docs');
 const { counted } = require('../terminal/text');
 const { aboutEach, advisory, appFailure, ok, warning } = require('./finding');
 const { PROXY_ADVICE } = require('./connection-errors');
+const { withManagedAlternative } = require('./managed-alternative');
 const { UNREACHABLE_CODE } = require('../facts/server-state');
 const { certificateNameAdvice, clientCertificateAdvice, untrustedCaAdvice } = require('./settings');
 
@@ -86,7 +87,7 @@ function explainRejection(facts, configuration) {
 
   if (daysLeft < 0) {
     const text = `${address}: the certificate expired on ${validTo}; this machine's date is ${checkedAt}`;
-    return appFailure('tls-expired', text, RENEWAL_ADVICE);
+    return appFailure('tls-expired', text, withManagedAlternative(RENEWAL_ADVICE, configuration));
   }
 
   if (nameProblem) {
@@ -160,14 +161,11 @@ const checkTls = ({ tls, nodes, sentinels, configuration }) =>
     );
   });
 
+const CA_OF_SETUP = `For a folder that setup wrote, see ${DOCS}/maintenance.md#renew-certificates`;
+
 /** The certificates in use besides the servers' own, by their name in `stats().certificateExpiry`. */
 const OTHER_CERTIFICATES = /** @type {const} */ ([
-  [
-    'ca',
-    'a CA certificate',
-    'Replace it before new connections fail. ' +
-      `For a folder that setup wrote, see ${DOCS}/maintenance.md#renew-certificates`
-  ],
+  ['ca', 'a CA certificate', 'Replace it before new connections fail.'],
   [
     'client',
     'the client certificate',
@@ -179,13 +177,14 @@ const OTHER_CERTIFICATES = /** @type {const} */ ([
  * @param {Facts} facts
  * @returns {Finding[]}
  */
-const checkOtherCertificates = ({ client }) =>
+const checkOtherCertificates = ({ client, configuration }) =>
   OTHER_CERTIFICATES.flatMap(([kind, name, advice]) => {
     const secondsLeft = client?.certificatesToRenew?.[kind];
     if (secondsLeft === undefined) return [];
     const daysLeft = Math.floor(secondsLeft / DAY_SECONDS);
     const text = `${name} ${daysLeft < 0 ? 'has expired' : expiresIn(daysLeft)}`;
-    return [advisory('tls-expires-soon', text, advice)];
+    const mayBeFromSetup = kind === 'ca' && configuration.mode === 'sentinel';
+    return [advisory('tls-expires-soon', text, mayBeFromSetup ? `${advice} ${CA_OF_SETUP}` : advice)];
   });
 
 /**
