@@ -15,7 +15,8 @@ const HELPERS = '@jambonz/realtimedb-helpers';
 const URLS = [
   'git+https://me:s3cret@example.org/h.git',
   'git+https://s3cret@example.org/h.git',
-  'https://example.org/h.tgz?token=s3cret'
+  'https://example.org/h.tgz?token=s3cret',
+  'https://example.org/F/feed/auth/s3cret/npm/h/-/h.tgz'
 ];
 
 function appWith(manifest) {
@@ -45,8 +46,64 @@ function appWith(manifest) {
 const dependingOn = (range) => ({ dependencies: { [HELPERS]: range } });
 
 it("hides a token in the name of pnpm's folder, which the verification prints", () => {
-  const folder = (user) => `.pnpm/@jambonz+h@https+++${user}@example.org+h.tgz/node_modules/${HELPERS}`;
-  assert.equal(withoutPasswords(folder('me+s3cret')), folder('***'));
+  const folder = (rest) => `.pnpm/@jambonz+h@https+++${rest}/node_modules/${HELPERS}`;
+  for (const rest of [
+    'me+s3cret@example.org+h.tgz',
+    'example.org+h.tgz+token=s3cret',
+    'dl.cloudsmith.io+s3cret+acme+voice+raw+files+h.tgz'
+  ])
+    assert.equal(withoutPasswords(folder(rest)), folder('***'));
+});
+
+describe('other places of a token in a URL', { concurrency: 2 }, () => {
+  for (const url of [
+    'https://npm.fury.io/s3cret/acme/h/-/h.tgz',
+    'https://npm-proxy.fury.io/s3cret/acme/h/-/h.tgz',
+    'https://repo.fury.io/s3cret/acme/h/-/h.tgz',
+    'https://dl.cloudsmith.io/s3cret/acme/voice/raw/files/h.tgz',
+    'https://packagecloud.io/priv/s3cret/acme/voice/h.tgz',
+    'git+ssh://me:s3cret@example.org/h.git',
+    `patch:${HELPERS}@https%3A//s3cret@example.org/h.tgz#~/one.patch`
+  ]) {
+    it(`swap neither prints nor saves that of ${url}`, async () => {
+      const app = appWith(dependingOn(url));
+      const packages = { [`node_modules/${HELPERS}`]: { version: '0.8.21', resolved: url } };
+      app.write('package-lock.json', JSON.stringify({ packages }));
+      const { output } = await app.swap();
+      assert.ok(output.includes(url.replace(/(?:me:)?s3cret/, '***')), output);
+      assert.doesNotMatch(output + app.read('redis-native-undo.json'), /s3cret/);
+    });
+  }
+
+  it('leaves a URL without a token as it is', () => {
+    for (const url of [
+      'https://dl.cloudsmith.io/public/acme/voice/raw/files/h.tgz',
+      'https://dl.cloudsmith.io/basic/acme/voice/raw/files/h.tgz',
+      'https://packagecloud.io/acme/voice/npm/h/-/h.tgz',
+      'https://www.myget.org/F/feed/npm/h/-/h.tgz',
+      'git+https://git.fury.io/acme/h.git',
+      'git+https://example.org/auth/helpers/h.git',
+      'git+ssh://git@example.org:acme/h.git'
+    ])
+      assert.equal(withoutPasswords(url), url);
+  });
+});
+
+it('an undo refuses the URL as it was printed, without its token', async () => {
+  const app = appWith(dependingOn(URLS[1]));
+  await app.swap();
+  const [printed] = /git\+\S+/.exec((await app.swap('--undo')).output);
+  assert.equal((await app.swap('--undo', '--spec', printed)).code, 2);
+  await app.swap('--undo', '--spec', URLS[1]);
+  assert.equal(app.range(), URLS[1]);
+});
+
+it('an undo asks for no URL that package.json still has', async () => {
+  const app = appWith({ ...dependingOn('^0.8.21'), resolutions: { [HELPERS]: URLS[1] } });
+  const before = app.read('package.json');
+  await app.swap();
+  await app.swap('--undo');
+  assert.equal(app.read('package.json'), before);
 });
 
 it('keeps JSON valid that quotes a URL with a query', () => {
@@ -155,6 +212,14 @@ describe('an app with resolutions', { concurrency: 2 }, () => {
     await app.swap();
     await app.swap('--undo');
     assert.deepEqual([app.range(), app.manifest().resolutions[HELPERS]], urls);
+  });
+
+  it('keeps its range if --spec supplies the URL of the resolution', async () => {
+    const app = yarnApp('^0.8.21', URLS[1]);
+    const before = app.manifest();
+    await app.swap();
+    await app.swap('--undo', '--spec', URLS[1]);
+    assert.deepEqual(app.manifest(), before);
   });
 
   it('is warned if an undo cannot restore the URL of the resolution', async () => {

@@ -7,7 +7,7 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { CommandLineError } = require('../terminal/command-line-error');
-const { withoutTokens } = require('../terminal/hidden-passwords');
+const { hasTokenInPath, withoutTokens } = require('../terminal/hidden-passwords');
 const { compareVersions } = require('./helpers-version');
 const { installedHelpers } = require('./installed');
 const { LOCK_FILES, lockOf, lockedHelpers } = require('./lock-files');
@@ -107,8 +107,12 @@ const wasInstalled = (dir) => Boolean(installedHelpers(dir) || lockOf(dir)?.text
 /** A URL with credentials, or with any query but that of a link for donations. Either may be a token. */
 const PRIVATE_URL = /:\/\/(?:[^\s"/]*@|[^\s"]*\?(?!sponsor=))/;
 
-/** Later versions of yarn encode the URL. @param {string} text */
-const hasPrivateUrl = (text) => PRIVATE_URL.test(text.replace(/%(?:2F|3A|3F|40)/gi, decodeURIComponent));
+/** @param {string} text */
+function hasPrivateUrl(text) {
+  // Later versions of yarn encode the URL.
+  const decoded = text.replace(/%(?:2F|3A|3F|40)/gi, decodeURIComponent);
+  return PRIVATE_URL.test(decoded) || hasTokenInPath(decoded);
+}
 
 /**
  * The undo file is committed, but git may ignore the lock file because of its secrets, and a token may have been added

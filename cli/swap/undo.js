@@ -5,6 +5,7 @@
 
 const path = require('node:path');
 const { CommandLineError } = require('../terminal/command-line-error');
+const { withoutTokens } = require('../terminal/hidden-passwords');
 const { helpersBeforeSwap, isVersion, lockedIn, ownPins } = require('./before-swap');
 const { isBelow } = require('./helpers-version');
 const { lockOf, withHelpers } = require('./lock-files');
@@ -44,8 +45,8 @@ const warnOfLostPin = ({ section, range }) =>
 /** @param {string} url */
 const askForUrl = (url) =>
   new CommandLineError(
-    `Before the swap, this app had ${url} as ${HELPERS}. ${UNDO_FILE} leaves out a part of that URL, because ` +
-      'it may be a token, and git does not have it. Run this command again with --spec URL. Nothing was changed.'
+    `Before the swap, this app had ${url} as ${HELPERS}. ${UNDO_FILE} has *** for a part of that URL, because ` +
+      'that part may be a token. Run this command again with --spec URL, and give the whole URL. Nothing was changed.'
   );
 
 /**
@@ -87,17 +88,22 @@ function restoredLock(lock, locked, requests) {
 
 /**
  * @param {string} dir of a swapped app
- * @param {string} [spec] that the user has asked for
+ * @param {string} [asked] the range or the URL that the user has asked for
  * @returns {Undo}
  */
-function planUndo(dir, spec) {
-  const known = helpersBeforeSwap(dir, spec);
-  const incomplete = known && [...known.dependencies, ...known.pins].find(lacksToken);
-  if (incomplete && spec === undefined) throw askForUrl(incomplete.range);
+function planUndo(dir, asked) {
+  if (asked && lacksToken({ range: asked })) throw askForUrl(asked);
+  const known = helpersBeforeSwap(dir, asked);
+  const allPins = ownPins(dir, known?.pins);
+  const incomplete = [...(known?.dependencies ?? []), ...allPins].find(lacksToken);
+  if (incomplete && asked === undefined) throw askForUrl(incomplete.range);
+
+  // If the user has only supplied the URL of an override, the dependency keeps its own range.
+  const isForPin = asked && withoutTokens(asked) !== asked && known?.pins.some((pin) => pin.range === asked);
+  const spec = isForPin && !known?.dependencies.some(lacksToken) ? undefined : asked;
   const range = spec ?? known?.dependencies[0].range;
   const locked = range === known?.dependencies[0].range ? known?.locked : undefined;
   if (range === undefined) throw askForVersion();
-  const allPins = ownPins(dir, known?.pins);
   const pins = allPins.filter((pin) => !lacksToken(pin));
   const warnings = allPins.filter(lacksToken).map(warnOfLostPin);
   // In npm and pnpm, `$name` refers to the version in the dependencies.
@@ -105,7 +111,7 @@ function planUndo(dir, spec) {
   const requests = [{ range }, ...others];
   const isUnknown =
     locked && requests.every((request) => !locked.version || isBelow(locked.version, request.range));
-  if (spec === undefined && isUnknown && isRange(range)) throw askForVersion(range);
+  if (asked === undefined && isUnknown && isRange(range)) throw askForVersion(range);
 
   // An override decides instead of the dependency.
   const version = isVersion(range) && others.length === 0 ? range : locked?.version;

@@ -26,16 +26,38 @@ function hidePasswordOf(argument) {
   if (setting) for (const form of formsOf(setting)) replacements.set(form, `${setting.split('=')[0]}=***`);
 }
 
+/** The registries that document a token as a part of the path, each with the text before that part. */
+const BEFORE_TOKEN = [
+  // Gemfury has the account in the same place if the URL has no token, so that is hidden too.
+  /(?:npm|npm-proxy|repo)\.fury\.io\//,
+  /dl\.cloudsmith\.io\/(?!public\/|basic\/)/,
+  /packagecloud\.io\/priv\//,
+  // MyGet, which also serves its feeds on a customer's domain.
+  /\/F\/[\w.-]+\/auth\//
+];
+const TOKEN_IN_PATH = new RegExp(`(${BEFORE_TOKEN.map(({ source }) => source).join('|')})[^/\\s]+/`, 'gi');
+
+/** @param {string} text */
+const hasTokenInPath = (text) => text.search(TOKEN_IN_PATH) >= 0;
+
 /**
- * The URL of a private dependency has its token as the user, as the password, or in the query. pnpm names a folder
- * after that URL, with `+++` for `://`.
+ * The URL of a private dependency has its token as the user, as the password, in the path or in the query.
  * @param {string} text
  * @returns {string}
  */
 const withoutTokens = (text) =>
-  text.replace(/https?(?::\/\/|\+{3})[^\s"\\]+/gi, (url) =>
-    url.replace(/^(\w+\W{3})[^/]*@/, '$1***@').replace(/\?[^#']+/, '?***')
-  );
+  text
+    // yarn encodes the colon in the source of a patched package.
+    .replace(/https?(?::|%3A)\/\/[^\s"\\]+/gi, (url) =>
+      url
+        .replace(/(?<=^[^/]+\/\/)[^/]*@/, '***@')
+        .replace(TOKEN_IN_PATH, '$1***/')
+        .replace(/\?[^#']+/, '?***')
+    )
+    // With these protocols, a user without a password is no secret.
+    .replace(/\b((?:git|ssh):\/\/)[^\s"/:@]*:[^\s"/]*@/gi, '$1***@')
+    // pnpm names a folder after the URL. It writes `+` for each separator, so the token could be any part.
+    .replace(/(https?\+{3})[^\s"\\/]+/gi, '$1***');
 
 /**
  * @param {string} text
@@ -49,4 +71,4 @@ const withoutPasswords = (text) =>
       .reduce((rest, [secret, mask]) => rest.replaceAll(secret, mask), text)
   );
 
-module.exports = { hidePasswordOf, withoutPasswords, withoutTokens };
+module.exports = { hasTokenInPath, hidePasswordOf, withoutPasswords, withoutTokens };
