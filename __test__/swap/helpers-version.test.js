@@ -45,6 +45,12 @@ describe("swap and the app's own changes of the helpers", { concurrency: 2 }, ()
       { 'pnpm-workspace.yaml': `patchedDependencies:\n  '${HELPERS}': one.patch\n` },
       PATCH
     ],
+    [
+      'a patch of pnpm in a file with a byte-order mark, CRLF and an empty line',
+      { 'pnpm-workspace.yaml': `\uFEFFpatchedDependencies:\r\n\r\n  '${HELPERS}': one.patch\r\n` },
+      PATCH
+    ],
+    ['a patch in a resolution', manifest({ resolutions: { [HELPERS]: 'patch:h@0.8.21#one.patch' } }), PATCH],
     ['a patch of yarn', {}, PATCH, `patch:${HELPERS}@npm%3A0.8.21#~/one.patch`],
     ['a nested override', manifest({ overrides: { [HELPERS]: { '.': '^0.8.21' } } }), OVERRIDE],
     ['an override for a range', manifest({ overrides: { [`${HELPERS}@^0.8.0`]: '^0.8.21' } }), OVERRIDE],
@@ -179,6 +185,8 @@ describe('swap and helpers that are newer than the tested ones', { concurrency: 
     'a commit whose id begins with a digit': ['git+ssh://git@10.0.0.1/helpers.git#9a3bc10'],
     'a commit whose id has only digits': ['github:fork/realtimedb-helpers#4821907', npmLock('0.8.21')],
     'a branch that is named after an issue': ['github:fork/realtimedb-helpers#123-ttl', npmLock('0.8.21')],
+    'a branch that is named after a release': ['github:fork/helpers#0.9.5-backport', npmLock('0.8.21')],
+    'an owner whose name begins with a number': ['42-voice/helpers', npmLock('0.8.21')],
     'a repository at an IP address': ['git@10.0.0.1:voice/helpers.git', npmLock('0.8.21')],
     'this package, left over from an earlier swap': [
       '^0.8.21',

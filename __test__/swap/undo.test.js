@@ -188,6 +188,31 @@ describe('swap --undo', { concurrency: 2 }, () => {
     });
   }
 
+  it('the next swap does not warn about untested helpers that the app had left before the swap', async () => {
+    const app = appWith('^0.8.13', '0.8.99');
+    app.commit();
+    app.lock({ version: '0.8.21' });
+    await app.swap();
+    app.lock(OURS);
+    app.commit();
+    assert.doesNotMatch((await app.swap()).output, /WARNING/);
+  });
+
+  it('the next swap warns about a merged range of untested helpers, also without a lock file', async () => {
+    const app = makeApp();
+    app.depend('^0.9.0');
+    app.commit();
+    app.depend(ALIAS);
+    assert.match((await app.swap()).output, /WARNING .* \^0\.9\.0, but .* tested only up to/);
+  });
+
+  it('a damaged undo file does not prevent an update of this package', async () => {
+    const app = appWith('^0.8.13', '0.8.21');
+    await app.swap();
+    write(app.dir, UNDO_FILE, '<<<<<<<');
+    assert.equal((await app.swap('--spec', 'npm:@jambonz/redis-native@0.8.109')).code, 0);
+  });
+
   it('asks if the range was raised above the locked version before the swap', async () => {
     const app = appWith('^0.8.25', '0.8.21');
     await app.swap();

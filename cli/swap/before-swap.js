@@ -310,7 +310,6 @@ function presentHelpers(dir) {
 }
 
 module.exports = {
-  fromHistory,
   helpersBeforeSwap,
   isVersion,
   lockedIn,

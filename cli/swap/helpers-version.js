@@ -40,9 +40,9 @@ function newestAllowed(spec) {
   return Number.isFinite(newest) ? `0.${newest}` : undefined;
 }
 
-/** A branch, a commit or a host can begin with a number too, so a git tag counts only if it is a whole version. */
+/** A branch, a commit, an owner or a host can begin with a number too, so a git tag must be nothing but a version. */
 const VERSION_IN_SPEC =
-  /(?:^|^npm:.+@|#semver:|#(?=v?\d+\.\d+\.\d))[\^~>=v\s]*(\d+)(?:\.(\d+))?(?:\.(\d+))?(?![\da-z])/i;
+  /(?:^(?!.*\/)|^npm:.+@|#semver:|#(?=v?\d+\.\d+\.\d+$))[\^~>=v\s]*(\d+)(?:\.(\d+))?(?:\.(\d+))?(?![\da-z])/i;
 
 /**
  * @param {string} spec a range, an alias, a git tag or a tarball
@@ -66,33 +66,20 @@ const isBelow = (version, spec) =>
   oldestAllowed(spec).every((oldest) => compareVersions(version, oldest) < 0);
 
 /**
- * Throws if the app uses a version that may have functions or stored data which this package does not know.
  * @param {string} spec of the helpers in the app's package.json
  * @param {string} [resolved] the version that is locked or installed
+ * @returns {string[]} a warning if that version may have functions or stored data which this package does not know
  */
-function refuseUntested(spec, resolved = '') {
+function checkNewVersion(spec, resolved = '') {
   // A lock file may be older than the range.
   const version = isNewerThanTested(resolved)
     ? resolved
     : oldestAllowed(spec).every(isNewerThanTested) && spec;
-  if (!version) return;
-  throw new CommandLineError(
-    `This app uses ${HELPERS} ${version}, but ${OURS} ${OUR_VERSION} was tested only up to ${TESTED_HELPERS}. ` +
-      'A newer version can have other functions, or store other data. ' +
-      'Update this package. If you have compared the two versions yourself, add --allow-newer. Nothing was changed.'
-  );
-}
-
-/**
- * After a merge, the app is swapped already, and a refusal would not protect it.
- * @param {string} [version] of the helpers in the newest commit that is not swapped
- * @returns {string[]} warnings
- */
-function checkMergedVersion(version = '') {
-  if (!isNewerThanTested(version)) return [];
+  if (!version) return [];
   return [
     `Without the swap, this app uses ${HELPERS} ${version}, but ${OURS} ${OUR_VERSION} was tested only up to ` +
-      `${TESTED_HELPERS}. A newer version can have other functions, or store other data. Update this package.`
+      `${TESTED_HELPERS}. A newer version can have other functions, or store other data. ` +
+      'Update this package. If you have compared the two versions yourself, add --allow-newer.'
   ];
 }
 
@@ -125,11 +112,4 @@ function checkOldVersion(spec, resolved) {
   ];
 }
 
-module.exports = {
-  checkMergedVersion,
-  checkOldVersion,
-  compareVersions,
-  hasSpeechFunctions,
-  isBelow,
-  refuseUntested
-};
+module.exports = { checkNewVersion, checkOldVersion, compareVersions, hasSpeechFunctions, isBelow };

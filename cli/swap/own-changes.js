@@ -5,10 +5,10 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { HELPERS, WORKSPACE_FILE } = require('./names');
-const { helperDependencies, readIfPresent, readManifest } = require('./package-json');
+const { helperDependencies, helperPins, readIfPresent, readManifest } = require('./package-json');
 
-/** The section of pnpm-workspace.yaml, with its indented lines up to an entry for the helpers. */
-const PATCHED_IN_WORKSPACE = new RegExp(`^patchedDependencies:.*(?:\\r?\\n[ \\t].*)*?${HELPERS}[@"']`, 'm');
+/** The section of pnpm-workspace.yaml, up to an entry for the helpers. The next unindented key ends the section. */
+const PATCHED_IN_WORKSPACE = new RegExp(`patchedDependencies:(?:(?!\\n\\w)[^])*?${HELPERS}[@"']`);
 
 /** @param {string} key such as `NAME` or `NAME@^0.8.0` */
 const namesHelpers = (key) => key === HELPERS || key.startsWith(`${HELPERS}@`);
@@ -22,7 +22,9 @@ function patchesIn(dir, manifest) {
   const listed = { ...manifest.patchedDependencies, ...manifest.pnpm?.patchedDependencies };
   const isInManifest =
     Object.keys(listed).some(namesHelpers) ||
-    helperDependencies(manifest).some(({ range }) => range.startsWith('patch:'));
+    [...helperDependencies(manifest), ...helperPins(manifest)].some(({ range }) =>
+      range.startsWith('patch:')
+    );
   return [
     ...(isInManifest ? ['package.json'] : []),
     ...(PATCHED_IN_WORKSPACE.test(readIfPresent(path.join(dir, WORKSPACE_FILE))) ? [WORKSPACE_FILE] : []),

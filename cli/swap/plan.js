@@ -6,9 +6,9 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { CommandLineError } = require('../terminal/command-line-error');
-const { fromHistory, presentHelpers, undoFileText } = require('./before-swap');
+const { helpersBeforeSwap, presentHelpers, undoFileText } = require('./before-swap');
 const { checkDeletion, checkImages, planImages } = require('./build-files');
-const { checkMergedVersion, checkOldVersion, refuseUntested } = require('./helpers-version');
+const { checkNewVersion, checkOldVersion } = require('./helpers-version');
 const { withoutOverridden } = require('./lock-files/pnpm');
 const { withoutHelpers } = require('./lock-files/yarn');
 const { ALIAS, HELPERS, UNDO_FILE, WORKSPACE_FILE } = require('./names');
@@ -79,9 +79,26 @@ function planFirstSwap(dir, allowsNewer) {
   const helpers = presentHelpers(dir);
   const version = helpers.locked?.version;
   const warnings = helpers.dependencies.flatMap(({ range }) => checkOldVersion(range, version));
-  if (!allowsNewer) refuseUntested(helpers.dependencies[0].range, version);
+  const [untested] = checkNewVersion(helpers.dependencies[0].range, version);
+  if (untested && !allowsNewer) throw new CommandLineError(`${untested} Nothing was changed.`);
   warnings.push(...checkOwnChanges(dir));
   return { edits: [editOf(dir, UNDO_FILE, () => undoFileText(helpers))], warnings };
+}
+
+/**
+ * A merge can bring newer helpers. The app is swapped already, so a refusal would not protect it.
+ * @param {string} dir of a swapped app
+ * @returns {string[]} warnings
+ */
+function checkMergedHelpers(dir) {
+  try {
+    const helpers = helpersBeforeSwap(dir);
+    return helpers ? checkNewVersion(helpers.dependencies[0].range, helpers.locked?.version) : [];
+  } catch (error) {
+    // A damaged undo file must not prevent an update.
+    if (error instanceof CommandLineError) return error.explanation;
+    throw error;
+  }
 }
 
 /**
@@ -103,8 +120,7 @@ function planChange(dir, { undo, spec, vendor, 'allow-newer': allowsNewer }) {
   const back = undo && wasSwapped ? planUndo(dir, spec) : undefined;
   const first = undo || wasSwapped ? undefined : planFirstSwap(dir, allowsNewer);
   const warnings = (back ?? first)?.warnings ?? [];
-  if (wasSwapped && !undo && !allowsNewer)
-    warnings.push(...checkMergedVersion(fromHistory(dir)?.locked?.version));
+  if (wasSwapped && !undo && !allowsNewer) warnings.push(...checkMergedHelpers(dir));
   const systems = vendor ? systemsIn(vendor) : systemsOfSpec(dir, spec ?? entries[0].range);
 
   // Change the dependency in each section of package.json.
