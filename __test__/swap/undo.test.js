@@ -319,6 +319,21 @@ describe('swap --undo', { concurrency: 2 }, () => {
       assert.deepEqual(JSON.parse(app.read(LOCK)).packages, {});
     });
 
+  it('advises a proxy only if the variables name Sentinels', async () => {
+    const app = appWith('^0.8.13', '0.8.21');
+    await app.swap();
+    const undo = async (env) =>
+      inOneLine((await runCommand(['swap', app.dir, '--undo', '--dry-run'], { env })).stdout);
+
+    const withoutSentinels = await undo({});
+    assert.doesNotMatch(withoutSentinels, /proxy|Sentinel/);
+    assert.match(withoutSentinels, /MIGRATION\.md#undo-the-swap/);
+    assert.match(
+      await undo({ JAMBONES_REDIS_SENTINELS: '127.0.0.1:26379' }),
+      /cannot use TLS with Sentinels.* proxy .*JAMBONES_REDIS_PORT=6390/
+    );
+  });
+
   it('names a damaged undo file, and changes nothing', async () => {
     const app = appWith('^0.8.13', '0.8.21');
     await app.swap();
