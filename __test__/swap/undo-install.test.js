@@ -232,6 +232,19 @@ for (const [manager, { lock, frozen }] of Object.entries(MANAGERS)) {
 }
 
 describe('an undo with npm', { concurrency: 2 }, () => {
+  for (const manager of ['npm 10', 'npm 12']) {
+    const skip = manager !== 'npm 10' && unlessLongRun;
+    it(`restores an app that also has npm-shrinkwrap.json, with ${manager}`, { skip }, async (t) => {
+      const app = await installedApp(t, manager);
+      await app.sh('cp package-lock.json npm-shrinkwrap.json');
+      await app.commit();
+      await app.swapAndInstall('--vendor', OURS[0]);
+      await app.swapAndInstall('--undo');
+      assert.equal(await app.versions(), AS_BEFORE);
+      assert.equal(await app.sh('git status --porcelain'), '');
+    });
+  }
+
   for (const [what, options] of Object.entries({
     'a lock file of version 1': { flags: '--lockfile-version 1' },
     'a lock file of version 2': { flags: '--lockfile-version 2' },

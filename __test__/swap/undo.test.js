@@ -334,6 +334,24 @@ describe('swap --undo', { concurrency: 2 }, () => {
     );
   });
 
+  it('refuses the swap if package-lock.json and npm-shrinkwrap.json lock different helpers', async () => {
+    const app = appWith('^0.8.13', '0.8.21');
+    write(app.dir, 'npm-shrinkwrap.json', app.read(LOCK).replace('0.8.21', '0.8.25'));
+    const { code, output } = await app.swap();
+    assert.equal(code, 2);
+    assert.match(output, /package-lock\.json and npm-shrinkwrap\.json .* Nothing was changed/);
+    assert.deepEqual(app.helpers(), ['^0.8.13', '0.8.21']);
+  });
+
+  it('restores both package-lock.json and npm-shrinkwrap.json if both have this package', async () => {
+    const app = appWith('^0.8.13', '0.8.21');
+    await app.swap();
+    app.lock(OURS);
+    write(app.dir, 'npm-shrinkwrap.json', app.read(LOCK));
+    await assertRestores(app, '^0.8.13', '0.8.21');
+    assert.equal(app.read('npm-shrinkwrap.json'), app.read(LOCK));
+  });
+
   it('names a damaged undo file, and changes nothing', async () => {
     const app = appWith('^0.8.13', '0.8.21');
     await app.swap();

@@ -5,10 +5,12 @@
 
 const fs = require('node:fs');
 const path = require('node:path');
+const { isDeepStrictEqual } = require('node:util');
 const { CommandLineError } = require('../terminal/command-line-error');
-const { helpersBeforeSwap, presentHelpers, undoFileText } = require('./before-swap');
+const { helpersBeforeSwap, lockedIn, presentHelpers, undoFileText } = require('./before-swap');
 const { checkDeletion, checkImages, planImages } = require('./build-files');
 const { checkNewVersion, checkOldVersion } = require('./helpers-version');
+const { locksOf } = require('./lock-files');
 const { withoutOverridden } = require('./lock-files/pnpm');
 const { withoutHelpers } = require('./lock-files/yarn');
 const { ALIAS, HELPERS, UNDO_FILE, WORKSPACE_FILE } = require('./names');
@@ -77,6 +79,13 @@ const managerOf = (dir, lockFile = '') =>
  */
 function planFirstSwap(dir, allowsNewer) {
   const helpers = presentHelpers(dir);
+  const inLocks = locksOf(dir).map((lock) => lockedIn(lock, helpers.dependencies));
+  if (inLocks.some((locked) => !isDeepStrictEqual(locked, inLocks[0])))
+    throw new CommandLineError(
+      `package-lock.json and npm-shrinkwrap.json differ for ${HELPERS}, so swap cannot tell which version an undo ` +
+        'must restore. npm 10 and 11 ignore the first file, and npm 12 ignores the second. ' +
+        'Delete the one that your npm ignores, and run this command again. Nothing was changed.'
+    );
   const version = helpers.locked?.version;
   const warnings = helpers.dependencies.flatMap(({ range }) => checkOldVersion(range, version));
   const [untested] = checkNewVersion(helpers.dependencies[0].range, version);

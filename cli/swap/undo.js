@@ -8,7 +8,7 @@ const { CommandLineError } = require('../terminal/command-line-error');
 const { withoutTokens } = require('../terminal/hidden-passwords');
 const { helpersBeforeSwap, isVersion, lockedIn, ownPins } = require('./before-swap');
 const { isBelow } = require('./helpers-version');
-const { lockOf, withHelpers } = require('./lock-files');
+const { locksOf, withHelpers } = require('./lock-files');
 const { HELPERS, UNDO_FILE, WORKSPACE_FILE } = require('./names');
 const { hasOurOverride } = require('./override');
 const { helperDependencies, helperPins, parse, readIfPresent } = require('./package-json');
@@ -19,7 +19,7 @@ const { isSwapped } = require('./vendor');
  * @property {(section: string) => string} rangeIn what that section of package.json gets
  * @property {import('./before-swap').Pin[]} pins the app's own overrides
  * @property {string} [version] the one that the install brings back
- * @property {import('./plan').Edit[]} edits of the lock file
+ * @property {import('./plan').Edit[]} edits of the lock files
  * @property {string[]} warnings
  */
 
@@ -117,13 +117,14 @@ function planUndo(dir, asked) {
   const version = isVersion(range) && others.length === 0 ? range : locked?.version;
   const rangeIn = (/** @type {string} */ section) =>
     spec ?? known?.dependencies.find((entry) => entry.section === section)?.range ?? range;
-  const lock = lockOf(dir);
+  const locks = locksOf(dir);
+  const [lock] = locks;
   if (!lock) return { rangeIn, pins, version, edits: [], warnings };
 
-  const restored = restoredLock(lock, locked, requests);
-  const edits = [{ file: lock.file, texts: [lock.text, restored.text] }];
+  const restored = locks.map((one) => restoredLock(one, locked, requests));
+  const edits = locks.map(({ file, text }, i) => ({ file, texts: [text, restored[i].text] }));
   warnings.push(...checkWorkspaceRoot(lock));
-  if (!version || !isRange(range) || lockedIn(restored, requests)?.version === version)
+  if (!version || !isRange(range) || lockedIn(restored[0], requests)?.version === version)
     return { rangeIn, pins, version, edits, warnings };
 
   warnings.push(

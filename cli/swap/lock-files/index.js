@@ -6,7 +6,7 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { ENCODING, readIfPresent } = require('../package-json');
-const { WORKSPACE_FILE } = require('../names');
+const { OURS, WORKSPACE_FILE } = require('../names');
 const { packageManager } = require('../package-manager');
 const npm = require('./npm');
 const pnpm = require('./pnpm');
@@ -60,17 +60,25 @@ const isWorkspaceRoot = (folder) =>
   /"workspaces"\s*:/.test(readIfPresent(path.join(folder, 'package.json')));
 
 /**
+ * An app can have both files of npm. npm 10 and 11 then update only npm-shrinkwrap.json, and npm 12 only the other.
  * @param {string} dir of the app
- * @returns {Lock | undefined} its own lock file, or that of its workspace
+ * @returns {Lock[]} its own lock files, or those of its workspace; one that has this package comes first
  */
-function lockOf(dir) {
-  const { lockFile: file } = packageManager(dir);
-  if (!file) return undefined;
-  const app = path.relative(path.dirname(file), dir);
-  return app === '' || isWorkspaceRoot(path.dirname(file))
-    ? { file, text: readIfPresent(file), app }
-    : undefined;
+function locksOf(dir) {
+  const { lockFile } = packageManager(dir);
+  if (!lockFile) return [];
+  const folder = path.dirname(lockFile);
+  const app = path.relative(folder, dir);
+  if (app !== '' && !isWorkspaceRoot(folder)) return [];
+
+  return [...new Set([lockFile, path.join(folder, 'npm-shrinkwrap.json')])]
+    .filter((file) => fs.existsSync(file))
+    .map((file) => ({ file, text: readIfPresent(file), app }))
+    .toSorted((a, b) => Number(b.text.includes(OURS)) - Number(a.text.includes(OURS)));
 }
+
+/** @param {string} dir of the app @returns {Lock | undefined} */
+const lockOf = (dir) => locksOf(dir)[0];
 
 /**
  * @param {Lock} lock
@@ -102,4 +110,4 @@ function withHelpers(lock, locked) {
   return { ...lock, text: Buffer.from(saved).toString(ENCODING) };
 }
 
-module.exports = { LOCK_FILES: Object.keys(FORMATS), lockOf, lockedHelpers, withHelpers };
+module.exports = { LOCK_FILES: Object.keys(FORMATS), lockOf, lockedHelpers, locksOf, withHelpers };
