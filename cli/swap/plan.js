@@ -54,6 +54,7 @@ const {
  * @typedef {object} Plan
  * @property {Edit[]} edits
  * @property {string[]} warnings what the user has to check or change by hand
+ * @property {string[]} buildFailures why the images of an app that needs no change cannot be built
  * @property {string[]} removed this package's tarballs in vendor/ that are no longer referenced
  * @property {string} [added] the tarball to copy to vendor/
  * @property {string[]} systems the platforms that the tarball supports
@@ -189,14 +190,13 @@ function planChange(dir, { undo, spec, vendor, 'allow-newer': allowsNewer }) {
     .flatMap(({ range }) => storedTarball(dir, range) ?? [])
     .filter((old) => !kept.has(old));
   const workspace = edits.find((edit) => path.basename(edit.file) === WORKSPACE_FILE);
-  const images =
-    vendor || edits.length > 0
-      ? planBuild(dir, { vendor, removed, workspace })
-      : { edits: [], warnings: undo ? [] : checkBuild(dir, ranges[0]) };
+  const adaptsImages = vendor || edits.length > 0;
+  const images = adaptsImages ? planBuild(dir, { vendor, removed, workspace }) : { edits: [], warnings: [] };
 
   return {
     edits: [...edits, ...images.edits].filter(({ texts }) => texts.at(-1) !== texts[0]),
     warnings: [...warnings, ...images.warnings],
+    buildFailures: adaptsImages || undo ? [] : checkBuild(dir, ranges[0]),
     removed,
     added: vendor && isNew(dir, vendor) ? vendor : undefined,
     systems,
