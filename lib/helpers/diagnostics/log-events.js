@@ -5,7 +5,8 @@ const { ConnectionError } = require('../../errors');
 const LIFECYCLE_EVENTS = ['ready', 'connect', 'reconnecting', 'end'];
 
 /**
- * These warnings are logged as errors, because the app cannot work or will not survive the next fault.
+ * These warnings are logged as errors, because the app cannot work, will not survive the next fault, or may have lost
+ * writes.
  * @type {Set<import('../../..').WarningCode>}
  */
 const SEVERE_WARNINGS = new Set([
