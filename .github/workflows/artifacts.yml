@@ -147,7 +147,7 @@ jobs:
         with:
           name: vendor
           path: vendor
-      - name: Swap the package into an app, and build its image as docs/installation.md says
+      - name: Swap the package into an app, and build its image as docs/swap.md says
         run: |
           docker run --detach --rm --network host redis:7
           mkdir app && cd app
@@ -159,7 +159,7 @@ jobs:
           {
             printf 'FROM node:24-alpine\nWORKDIR /opt/app\n'
             # shellcheck disable=SC2016 # the backticks are Markdown
-            sed -n '/^```dockerfile/,/^```$/{/^```/!p}' ../docs/installation.md
+            sed -n '/^```dockerfile/,/^```$/{/^```/!p}' ../docs/swap.md
             echo 'COPY . .'
             echo 'CMD ["node", "everyday.js", "@jambonz/realtimedb-helpers", "127.0.0.1", "6379"]'
           } > Dockerfile

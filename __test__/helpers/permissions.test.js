@@ -18,11 +18,11 @@ const LOGIN = { username: 'app', password: 'app' };
 const keyOf = (helper) => /sorted ?set|set|hash|list|push|pop/i.exec(helper)?.[0].toLowerCase() ?? 'text';
 
 /**
- * Returns the permissions that MIGRATION.md lists, each with the helpers that need it.
+ * Returns the permissions that docs/swap.md lists, each with the helpers that need it.
  * @returns {Map<string, string[]>}
  */
 function documented() {
-  const text = fs.readFileSync(path.join(__dirname, '../..', 'MIGRATION.md'), 'utf8');
+  const text = fs.readFileSync(path.join(__dirname, '../..', 'docs/swap.md'), 'utf8');
   const rows = text.matchAll(/^\| `\+([a-z]+)` \| (.*) \|$/gm);
   const names = (/** @type {string} */ cell) => [...cell.matchAll(/`(\w+)`/g)].map(([, name]) => name);
   return new Map([...rows].map(([, command, cell]) => [command, names(cell).sort()]));
@@ -71,7 +71,7 @@ describe('an ACL user with the permissions that realtimedb-helpers needs', () =>
       ...commands.map((name) => `+${name}`)
     );
 
-  it('lacks exactly the commands that MIGRATION.md lists', async () => {
+  it('lacks exactly the commands that docs/swap.md lists', async () => {
     await complaintsOf(require('@jambonz/realtimedb-helpers'));
     const stats = await server.cli('INFO', 'commandstats');
     // CLIENT is left out, because some servers count the optional CLIENT SETINFO of ioredis.

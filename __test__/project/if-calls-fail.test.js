@@ -1,6 +1,6 @@
 'use strict';
 
-// Runs the commands that give doctor a running app, from docs/troubleshooting.md and docs/doctor.md.
+// Runs the commands that give doctor a running app, from docs/troubleshooting.md, MIGRATION.md and docs/doctor.md.
 
 const assert = require('node:assert/strict');
 const { spawn } = require('node:child_process');
@@ -51,7 +51,8 @@ it("each command examines the running app's Redis", {
   const table = tableOfSupervisors();
   assert.deepEqual([...table.keys()], ['pm2', 'systemd', 'Docker', 'Kubernetes']);
   const [inOutage] = commandsUnder('docs/troubleshooting.md', 'If calls fail');
-  for (const command of new Set([inOutage.trim(), ...table.values()])) {
+  const [, afterSwap] = commandsUnder('MIGRATION.md', '5. Restart');
+  for (const command of new Set([inOutage.trim(), afterSwap.trim(), ...table.values()])) {
     // Doctor exits with 1 if it only has a warning.
     const script = `${SUPERVISORS}\n${command} || [ $? = 1 ]`;
     const report = await run(cwd, readersShell(script), { APP_PID: String(app.pid) });

@@ -1,8 +1,8 @@
 // test: download:pm2@6 download:pm2@7
 'use strict';
 
-// Follows "Keep the SBCs running" of docs/production.md. pm2 is real. systemd only checks its line and its command,
-// and Docker does not run, so a shell passes the variable of those two to the app.
+// Follows "Keep the SBCs running" of docs/production.md, and the example of MIGRATION.md. pm2 is real. systemd only
+// checks its line and its command, and Docker does not run, so a shell passes the variable of those two to the app.
 
 const assert = require('node:assert/strict');
 const { spawnSync } = require('node:child_process');
@@ -21,6 +21,7 @@ const { pollUntil } = require('../support/poll-until');
 const SECTION = /^## Keep the SBCs running$.+?^## /ms.exec(textOf('docs/production.md'))[0];
 const FLAG = '--unhandled-rejections=warn';
 const UNDER_NPM = "script: 'npm', args: 'start'";
+const [, EXAMPLE] = /^```js\n(.+?)^```/ms.exec(textOf('MIGRATION.md'));
 
 /** @param {string} start of the code @returns {string} the code of the section that sets the flag in this way */
 const documented = (start) =>
@@ -127,7 +128,10 @@ describe('an app that leaves a failed count unhandled, as the SBCs do', () => {
         [`exec_mode: 'cluster', ${documented('node_args')}`]: 'warned',
         [`exec_mode: 'cluster', pmx: false, env: { NODE_OPTIONS: '${FLAG}' }`]: 'survived',
         [`${UNDER_NPM}, ${documented('node_args')}`]: 'ended',
-        [`${UNDER_NPM}, env: { ${documented('NODE_OPTIONS:')} }`]: 'warned'
+        [`${UNDER_NPM}, env: { ${documented('NODE_OPTIONS:')} }`]: 'warned',
+        [`exec_mode: 'fork', pmx: false, ${EXAMPLE}`]: 'warned',
+        [`exec_mode: 'cluster', ${EXAMPLE}`]: 'warned',
+        [`${UNDER_NPM}, ${EXAMPLE}`]: 'warned'
       };
       const apps = Object.keys(expected).map((settings) => ({ settings, folder: makeApp() }));
       const entries = apps.map(

@@ -8,13 +8,19 @@ const { once } = require('node:events');
 const { it } = require('node:test');
 const { parseEnv } = require('node:util');
 const createHelpers = require('../..');
-const { textOf } = require('../support/docs');
+const { sectionOf, textOf } = require('../support/docs');
 const { proxiesFor, redisFor } = require('../support/fixtures');
 const { pollUntil } = require('../support/poll-until');
 
 const blocks = [...textOf('docs/managed.md').matchAll(/^```ini\n(.*?)^```$/gms)];
 const VARIABLES = parseEnv(blocks.map(([, text]) => text).join(''));
 const CALL = { accountSid: 'a', callSid: 'c', callId: 'id', sipStatus: 100, callStatus: 'trying' };
+
+it("the migration guide's table and example set the same timeout for ElastiCache", () => {
+  const step = sectionOf('MIGRATION.md', '4. Set the variables');
+  const values = Array.from(step.matchAll(/JAMBONES_REDIS_SOCKET_TIMEOUT[=: ]+(\d+)/g), ([, value]) => value);
+  assert.deepEqual(values, Array(2).fill(VARIABLES.JAMBONES_REDIS_SOCKET_TIMEOUT));
+});
 
 it('the helpers and a subscriber leave a hung primary for the one at its address', async (t) => {
   const [old, next] = await Promise.all([redisFor(t), redisFor(t)]);

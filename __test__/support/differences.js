@@ -84,7 +84,7 @@ const DIFFERENCES = [
     id: 'listCalls-older-apps',
     theirs:
       "`listCalls` reads only the account's set, so it misses the calls of an app with 0.8.21 until the next purge.",
-    ours: 'It [lists those calls too](../MIGRATION.md#apps-with-different-libraries), because it also reads the set of all calls. A small account takes longer.',
+    ours: 'It [lists those calls too](swap.md#apps-with-different-libraries), because it also reads the set of all calls. A small account takes longer.',
     why: 'the public feature server has 0.8.21'
   },
   {
@@ -186,7 +186,7 @@ const DIFFERENCES = [
   {
     id: 'environment-sentinel-tls',
     theirs: 'With Sentinels, the package uses plain text although TLS is enabled.',
-    ours: 'It [uses TLS](../MIGRATION.md#if-tls-is-enabled-with-sentinels).',
+    ours: 'It [uses TLS](swap.md#if-tls-is-enabled-with-sentinels).',
     why: 'passwords went over the network in plain text',
     test: 'options/environment-tls.test.js'
   }

@@ -7,7 +7,14 @@ const path = require('node:path');
 const { ROOT } = require('../../scripts/common/root');
 
 /** The pages that tell how the package gets into an app. */
-const PAGES = ['README.md', 'MIGRATION.md', 'docs/installation.md', 'docs/production.md', 'docs/helpers.md'];
+const PAGES = [
+  'README.md',
+  'MIGRATION.md',
+  'docs/swap.md',
+  'docs/installation.md',
+  'docs/production.md',
+  'docs/helpers.md'
+];
 
 /** @param {string} page */
 const textOf = (page) => fs.readFileSync(path.join(ROOT, page), 'utf8');

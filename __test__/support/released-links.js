@@ -7,7 +7,7 @@
 const anchors = (names) => names.toLowerCase().trim().split(/\s+/);
 
 const RELEASED_LINKS = {
-  'MIGRATION.md': ['upgrade-jambonz'],
+  'MIGRATION.md': ['if-the-app-has-newer-helpers', 'upgrade-jambonz'],
   'docs/helpers.md': ['counters'],
   'docs/high-availability.md': ['clients-without-sentinel-support', 'the-way-back', 'what-you-need'],
   'docs/kubernetes.md': [],
@@ -17,6 +17,7 @@ const RELEASED_LINKS = {
     'renew-certificates',
     'remove-a-servers-installation'
   ],
+  'docs/managed.md': ['choose-the-service'],
   'docs/monitoring/README.md': anchors(`
     RedisCertificateExpires RedisCommandsFail RedisCommandsWait RedisFailover RedisManyCommandsFail
     RedisOutcomeUnknown RedisSentinelUnreachable RedisSlow RedisUnreachable RedisWritesPossiblyLost`),
@@ -34,8 +35,9 @@ const RELEASED_LINKS = {
     ERR_REDIS_AUTH ERR_REDIS_CLOSED ERR_REDIS_CONFIGURATION ERR_REDIS_CONNECTING ERR_REDIS_DEADLINE
     ERR_REDIS_HANDSHAKE ERR_REDIS_INTERNAL ERR_REDIS_MASTER_UNKNOWN ERR_REDIS_MAX_RETRIES ERR_REDIS_MAYBE_EXECUTED
     ERR_REDIS_MONITORING ERR_REDIS_NATIVE_LOAD ERR_REDIS_NOT_REPLICATED ERR_REDIS_NOT_SUPPORTED ERR_REDIS_NO_REPLY
-    ERR_REDIS_OFFLINE ERR_REDIS_PROTOCOL ERR_REDIS_QUEUE_FULL ERR_REDIS_SENTINELS_UNREACHABLE
-    ERR_REDIS_SUBSCRIBER_MODE ERR_REDIS_TELEMETRY ERR_REDIS_TLS ERR_REDIS_WRONG_ROLE`)
+    ERR_REDIS_OFFLINE ERR_REDIS_PIPELINE_STOPPED ERR_REDIS_PROTOCOL ERR_REDIS_QUEUE_FULL
+    ERR_REDIS_SENTINELS_UNREACHABLE ERR_REDIS_SUBSCRIBER_MODE ERR_REDIS_TELEMETRY ERR_REDIS_TLS
+    ERR_REDIS_WRONG_ROLE`)
 };
 
 module.exports = { RELEASED_LINKS };

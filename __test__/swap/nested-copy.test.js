@@ -30,7 +30,7 @@ async function emptyPackage(manifest) {
 
 for (const [name, adviceFor] of [
   ['ioredis', async () => [textOf('docs/compatibility.md')]],
-  [HELPERS, async (cwd) => [textOf('docs/installation.md'), (await runCommand(['swap'], { cwd })).stdout]]
+  [HELPERS, async (cwd) => [textOf('docs/swap.md'), (await runCommand(['swap'], { cwd })).stdout]]
 ]) {
   it(`the advice replaces a library's own copy of ${name}, and npm ci works afterwards`, async () => {
     const [older, newer] = await Promise.all(

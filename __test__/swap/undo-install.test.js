@@ -206,7 +206,7 @@ for (const [manager, { lock, frozen }] of Object.entries(MANAGERS)) {
       const app = await installedApp(t, manager, { folder: 'apps/inbound', files });
 
       const { install } = await app.swap('--vendor', OURS[0]);
-      // As docs/installation.md says, yarn 1 needs the path from the app's folder.
+      // As docs/swap.md says, yarn 1 needs the path from the app's folder.
       const prefix = manager === 'yarn 1' ? '' : 'apps/inbound/';
       const entry = { [HELPERS]: `file:${prefix}vendor/${path.basename(OURS[0])}` };
       if (/pnpm 1/.test(manager))

@@ -41,16 +41,21 @@ const FROM_REGISTRY = [
   block('grep node_modules/@jambonz/redis-native-linux-x64-musl package-lock.json')
 ].join('\n\n');
 
-/** @type {Record<string, Array<[tarball: RegExp, npm: string]>>} the replacements on each page */
+/** @type {Record<string, Array<[tarball: RegExp | string, npm: string]>>} the replacements on each page */
 const REPLACEMENTS = {
   // The rest of the section.
   'README.md': [[new RegExp(`${NOTICE_START}.*?(?=^## )`, 'ms'), `${README_STEPS}\n\n`]],
   'MIGRATION.md': [
     [
-      new RegExp(`${NOTICE_START}.*?(?=\n\n)`, 'ms'),
-      'To install a version that is not on npm, [build a tarball](docs/installation.md).'
+      /^## 1\. Build the package$.*?(?=^## )/ms,
+      '## 1. Get the package\n\nThe commands below download the package from npm. For a version that npm does not list, [build a tarball](docs/installation.md).\n\n'
     ],
     [/^npx --yes "file:\$TARBALL" swap .*$/m, SWAP],
+    [
+      'run only the part before `&&`, and then the install',
+      'run only the first command, and then the install'
+    ],
+    ['copies the tarball into `vendor/`, changes `package.json`, and', 'changes `package.json`, and'],
     [/^npx --yes "file:\$TARBALL"/gm, 'npx @jambonz/redis-native']
   ],
   'docs/installation.md': [[new RegExp(`${NOTICE_START}.*`, 'm'), FROM_REGISTRY]]
