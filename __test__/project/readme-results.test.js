@@ -1,13 +1,13 @@
 'use strict';
 
-// The chaos test writes the README's table of results, and the text below the table explains its columns.
+// The chaos test writes the README's table of results, and the page on failovers explains its columns.
 
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const { ORIGINAL, OWN } = require('../../bench/clients');
 const { TYPICAL, summary } = require('../../bench/sections/calls');
 const { readmeSection } = require('../chaos/report/page');
-const { textOf } = require('../support/docs');
+const { sectionOf, textOf } = require('../support/docs');
 
 const RESULTS = textOf('README.md').split('<!-- chaos:begin -->')[1].split('<!-- bench:begin -->')[0];
 
@@ -23,16 +23,12 @@ function sectionWith(duplicates) {
   return readmeSection({ rows, failures: [], runs: duplicates.length }).join('\n\n');
 }
 
-it("the README's results name no column that their table lacks", () => {
-  const terms = Array.from(RESULTS.matchAll(/"(.+?)"/g), ([, term]) => term.toLowerCase());
-  const named = terms.filter((term) => term !== 'no reply');
-  assert.deepEqual(
-    named.filter((name) => !columnsOf(RESULTS).includes(name)),
-    []
-  );
+it("the page on failovers explains each column of the README's results", () => {
+  const explanation = sectionOf('docs/failover/README.md', 'Results by fault');
+  for (const name of columnsOf(RESULTS)) assert.ok(explanation.includes(`\n| ${name} | The `), name);
 });
 
-it('new results keep the columns that the README explains, and mention duplicates only if a run had any', () => {
+it("new results keep the README's three columns, and mention duplicates only if a run had any", () => {
   const explained = ['longest write', 'seconds of writes lost', 'rejected'];
   assert.deepEqual(columnsOf(sectionWith([0, 0, 0])), explained);
   assert.doesNotMatch(sectionWith([0, 0, 0]), /duplicated/);

@@ -18,9 +18,9 @@ const SWAP = 'npx @jambonz/redis-native swap\nnpm install';
 const INSTALL = 'npm install @jambonz/redis-native';
 
 const README_STEPS = [
-  "You need Node.js 24 or newer. **In an existing jambonz app,** [swap the dependency](MIGRATION.md). The app's unchanged code then loads this package under the old name.",
+  'You need Node.js 24 or newer. In a jambonz app, these commands make the swap:',
   block(SWAP),
-  '**In any other app,** install the package under its own name:',
+  'In any other app, install the package under its own name:',
   block(INSTALL)
 ].join('\n\n');
 
@@ -43,8 +43,7 @@ const FROM_REGISTRY = [
 
 /** @type {Record<string, Array<[tarball: RegExp | string, npm: string]>>} the replacements on each page */
 const REPLACEMENTS = {
-  // The rest of the section.
-  'README.md': [[new RegExp(`${NOTICE_START}.*?(?=^## )`, 'ms'), `${README_STEPS}\n\n`]],
+  'README.md': [[new RegExp(`${NOTICE_START}.*?^The build prints .*?$`, 'ms'), README_STEPS]],
   'MIGRATION.md': [
     [
       /^## 1\. Build the package$.*?(?=^## )/ms,
