@@ -9,6 +9,7 @@ const ROOT = path.join(__dirname, '../..');
 const headings = new Set(
   fs
     .readFileSync(path.join(ROOT, 'docs', 'troubleshooting.md'), 'utf8')
+    .replace(/^## If calls fail$.*?(?=^## )/ms, '')
     .split('\n')
     .filter((line) => line.startsWith('### '))
     .map((line) => line.slice(4))

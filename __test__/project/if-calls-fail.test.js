@@ -1,6 +1,7 @@
 'use strict';
 
-// Runs the commands that give doctor a running app, from docs/troubleshooting.md, MIGRATION.md and docs/doctor.md.
+// Runs the commands that give doctor a running app, from docs/troubleshooting.md, MIGRATION.md and docs/doctor.md,
+// and looks up its reports in the tables of "If calls fail".
 
 const assert = require('node:assert/strict');
 const { spawn } = require('node:child_process');
@@ -13,8 +14,9 @@ const { adopt } = require('../../scripts/servers/child-registry');
 const { createProject, run } = require('../consumers/project');
 const { commandsUnder, sectionOf } = require('../support/docs');
 const { redisFor } = require('../support/fixtures');
+const { managedService } = require('../support/managed-services');
 const { readersShell } = require('../support/readers-shell');
-const { BIN } = require('../support/run-command');
+const { BIN, runCommand } = require('../support/run-command');
 
 const OURS = '@jambonz/redis-native';
 /** These stand-ins lead to the process `APP_PID`, which has the id 1 in a container. */
@@ -59,4 +61,35 @@ it("each command examines the running app's Redis", {
     assert.match(report, /^jambonz works with this Redis/, command);
     assert.ok(report.includes(`${host}:${port}`), report);
   }
+});
+
+/** Runs doctor, and returns the advice of the first row under `heading` that quotes its report. */
+async function adviceFor(heading, { host, port }) {
+  const env = { JAMBONES_REDIS_HOST: host, JAMBONES_REDIS_PORT: String(port) };
+  const report = (await runCommand(['doctor'], { env })).stdout.replaceAll(/\s+/g, ' ');
+  const rows = sectionOf('docs/troubleshooting.md', heading).matchAll(/^\| `(.+?)`.*? \| (.+) \|$/gm);
+  return rows.find(([, quoted]) => report.includes(quoted))?.[2] ?? `no row matches: ${report}`;
+}
+
+it('a full, a demoted and a stopped server each have a row for their kind of Redis', async (t) => {
+  const [full, demoted, stopped] = await Promise.all([redisFor(t), redisFor(t), redisFor(t)]);
+  await full.cli('CONFIG', 'SET', 'maxmemory', '1');
+  await demoted.cli('REPLICAOF', full.host, String(full.port));
+  await stopped.stop();
+  const onService = async (server) =>
+    adviceFor('On a managed', await managedService(t, server, 'ElastiCache'));
+
+  assert.match(await onService(full), /larger instance/);
+  assert.match(await onService(demoted), /primary endpoint/);
+  assert.match(await adviceFor('On a managed', stopped), /replaces a failed primary itself/);
+  assert.match(await adviceFor('With one Redis', full), /CONFIG SET maxmemory/);
+  assert.match(await adviceFor('With one Redis', stopped), /start it again/);
+});
+
+it('the advice for a managed Redis needs neither Sentinels nor access to the server', () => {
+  for (const heading of ['On a managed', 'With any Redis'])
+    assert.doesNotMatch(
+      sectionOf('docs/troubleshooting.md', heading),
+      /CONFIG|Sentinel|\.conf|systemctl|redis-native failover|maintenance\.md|recovery\.md/
+    );
 });
