@@ -12,7 +12,7 @@ const { unlessLongRun } = require('../support/long-tests');
 /** Two early builds of 0.8.100. Their Compose folders have no restart delay, and each needs a migration of its own. */
 const WITHOUT_DELAY = [
   // It has no repl-diskless-sync-delay, no proxy and no server.env, so an update reads the settings from server.sh.
-  // It also has all three settings that "Older deployments" in docs/maintenance.md corrects.
+  // It also has all three settings that "Older deployments" in docs/earlier-builds.md corrects.
   '938bfc32900950871fe815c94301f7abaf96b92f',
   // It has repl-diskless-sync-delay 0, which an update replaces.
   'cb5b646d3c482142d3757cde3c901c19051892d2'

@@ -103,7 +103,7 @@ cd deployment
       await site.sh(block('Update the scripts'));
 
       // These commands must also be harmless for a build that does not need them.
-      for (const commands of blocksOf('maintenance.md', 'Older deployments'))
+      for (const commands of blocksOf('earlier-builds.md', 'Older deployments'))
         assert.match(await site.sh(commands), /^OK(?: OK)+$/);
       const saved = (text) =>
         onEach(`ssh $host cat /etc/jambonz-redis/sentinel/sentinel.conf | grep -c '${text}'`);
