@@ -41,7 +41,7 @@ median run, and any other target in every run.
   --verbose        print the events that the clients emitted
   --publish        run the faults and clients of docs/failover on Node.js 24, and
                    rewrite the tables of the chosen deployments (up to 25 minutes
-                   for sentinels, and 5 for managed)
+                   for sentinels, and 10 for managed)
   --no-write       with --publish: print the results only`;
 
 const OPTIONS = /** @type {const} */ ({

@@ -8,8 +8,8 @@ const fs = require('node:fs');
 const os = require('node:os');
 const path = require('node:path');
 const { temporaryFolder } = require('./child-registry');
-const { pollUntilNo } = require('./poll');
-const { startRedis } = require('./redis-server');
+const { startClosingProxy } = require('./closing-proxy');
+const { startPair, switchOver } = require('./replicated-pair');
 const { makeCertificates } = require('./tls-certificates');
 
 /** @import { RedisServer } from './redis-server' */
@@ -22,8 +22,8 @@ const UNSHARE = ['--net', '--mount', '--pid', '--mount-proc', '--kill-child'];
 const NAME = 'redis-0.redis-headless.jambonz.svc.cluster.test';
 const [PRIMARY_HOST, REPLICA_HOST] = ['127.0.0.2', '127.0.0.3'];
 const PORT = 6379;
+const PORT_BEHIND_PROXY = 6380;
 const PASSWORD = 'managed-secret';
-const REPLICATION = { timeout: 60_000, what: 'the replica is not ready' };
 
 /** @returns {string | undefined} why this machine cannot run the deployment */
 function missingPrerequisite() {
@@ -33,19 +33,6 @@ function missingPrerequisite() {
 
 /** @param {string} host */
 const hostsText = (host) => `127.0.0.1 localhost\n${host} ${NAME}\n`;
-
-/** @param {RedisServer} node */
-const offsetOf = async (node) =>
-  Number(/master_repl_offset:(\d+)/.exec(await node.cli('INFO', 'replication'))?.[1]);
-
-/** @param {RedisServer} primary @param {RedisServer} replica */
-async function waitForReplication(primary, replica) {
-  const offset = await offsetOf(primary);
-  await pollUntilNo(
-    async () => ((await offsetOf(replica)) < offset ? 'it lacks writes' : undefined),
-    REPLICATION
-  );
-}
 
 class ManagedDeployment {
   /** @param {{primary: RedisServer, replica: RedisServer, hostsFile: string}} parts */
@@ -80,14 +67,8 @@ class ManagedDeployment {
     return this.replica.cli('REPLICAOF', 'NO', 'ONE');
   }
 
-  /** Swaps the roles without losing a write, and leaves the primary's connections open. */
-  async switchOver() {
-    const { primary, replica } = this;
-    await primary.cli('CLIENT', 'PAUSE', REPLICATION.timeout, 'WRITE');
-    await waitForReplication(primary, replica);
-    await this.promoteReplica();
-    await primary.cli('REPLICAOF', replica.host, replica.port);
-    await primary.cli('CLIENT', 'UNPAUSE');
+  switchOver() {
+    return switchOver(this);
   }
 
   /** The file keeps its length and is not truncated, so that no lookup finds it empty. */
@@ -110,9 +91,13 @@ function mountOver(file, text) {
 
 /**
  * Resolves when the replica has the primary's data. The servers end with this process.
- * @param {{isSecure?: boolean, settings?: Settings}} options `isSecure` turns on TLS and a password
+ * @param {object} options
+ * @param {boolean} [options.isSecure] turns on TLS and a password
+ * @param {Settings} [options.settings]
+ * @param {import('./closing-proxy').Closing} [options.closing] once it is demoted, the primary closes each connection
+ *   that writes
  */
-async function startManagedDeployment({ isSecure = false, settings }) {
+async function startManagedDeployment({ isSecure = false, settings, closing }) {
   if (process.pid !== 1 || Object.keys(os.networkInterfaces()).length > 0)
     throw new Error(`this process was not started with unshare ${UNSHARE.join(' ')}`);
   execFileSync('ip', ['link', 'set', 'lo', 'up']);
@@ -121,17 +106,12 @@ async function startManagedDeployment({ isSecure = false, settings }) {
 
   const files = isSecure ? await makeCertificates(temporaryFolder('managed-')) : undefined;
   const security = files && { tls: { ca: files.ca, ...files.server }, password: PASSWORD };
-  const common = { port: PORT, settings, ...security };
-  const primary = await startRedis({ ...common, host: PRIMARY_HOST });
-  const replica = await startRedis({ ...common, host: REPLICA_HOST, replicaOf: primary });
-
-  // A primary sends its writes only after the replica's first acknowledgement, so only a write proves the link.
-  await pollUntilNo(async () => {
-    const isLinked = (await replica.cli('INFO', 'replication')).includes('master_link_status:up');
-    return isLinked ? undefined : 'it has no link';
-  }, REPLICATION);
-  await primary.cli('SET', 'replicated', 1);
-  await waitForReplication(primary, replica);
+  const common = { settings, ...security };
+  const { primary, replica } = await startPair(
+    { ...common, host: PRIMARY_HOST, port: closing ? PORT_BEHIND_PROXY : PORT },
+    { ...common, host: REPLICA_HOST, port: PORT }
+  );
+  if (closing) await startClosingProxy(primary, closing, PORT);
   return new ManagedDeployment({ primary, replica, hostsFile });
 }
 

@@ -55,4 +55,5 @@ class Ledger {
   }
 }
 
-module.exports = { Ledger, codeOf };
+exports.Ledger = Ledger;
+exports.codeOf = codeOf;

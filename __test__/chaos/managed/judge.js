@@ -2,33 +2,41 @@
 
 // Compares the replies that an app has received with the data of the new primary.
 
-const { longestStall } = require('../../../scripts/workload/oracle');
-
-/** @import { Ledger } from '../../../scripts/workload/types' */
-/** @import { AppName, Fault, Outcome } from './types' */
+/** @import { Entry, Ledger } from '../../../scripts/workload/types' */
+/** @import { AppName, Fault, Outcome, Stored } from './types' */
 
 /**
- * @param {Ledger & {log: string[]}} ledger in which the id of each write is its key
- * @param {Map<string, number>} stored 1 for each call that the new primary has, and the value of each counter
+ * @param {Ledger & {log: string[]}} ledger of `makePhoneCall`
+ * @param {Stored} stored
  * @param {{promotedAt: number, movedAt: number}} times on the shared clock
  * @returns {Outcome}
  */
-function judge(ledger, stored, { promotedAt, movedAt }) {
-  const { entries, log } = ledger;
-  const acknowledged = entries.filter(({ code }) => code === '');
-  const lost = acknowledged.filter(({ id }) => !stored.get(id));
+function judge({ entries, log }, { items, counter }, { promotedAt, movedAt }) {
+  /** @param {Entry['kind']} kind */
+  const longestWait = (kind) =>
+    Math.max(
+      0,
+      ...entries.filter((it) => it.kind === kind).map((it) => (it.settled ?? Infinity) - it.issued)
+    );
+  const added = entries.filter(({ id }) => id);
+  const missing = added.filter(({ id }) => !items.get(id));
+  const lost = missing.filter(({ code }) => code === '');
   const failed = entries.filter(({ code }) => code);
-  const waits = failed.map(({ issued, settled }) => Number(settled) - issued);
+  const failedReads = failed.filter(({ kind }) => kind === 'read').length;
+
   return {
-    acknowledged: acknowledged.length,
-    longestWrite: longestStall(ledger),
+    longestWrite: longestWait('write'),
+    longestRead: longestWait('read'),
+    longestCount: longestWait('counter'),
     unsettled: entries.filter(({ settled }) => settled === undefined).length,
-    failed: failed.length,
-    quickestFailure: failed.length > 0 ? Math.min(...waits) : undefined,
-    hasResumed: acknowledged.some(({ id, issued }) => issued > movedAt && stored.get(id)),
+    failedWrites: failed.length - failedReads,
+    failedReads,
+    hasResumed: added.some(({ id, issued, code }) => code === '' && issued > movedAt && items.get(id)),
+    missing: missing.length,
     lost: lost.length,
     lostAfterPromotion: lost.filter(({ issued }) => issued > promotedAt).length,
-    twice: entries.filter(({ id }) => Number(stored.get(id)) > 1).length,
+    twice: added.filter(({ id }) => Number(items.get(id)) > 1).length,
+    counter,
     log
   };
 }

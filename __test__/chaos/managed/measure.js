@@ -14,6 +14,7 @@ const { missedTargets } = require('./judge');
 
 /** The time between the faults of two cases, so that they do not compete for the processors. */
 const STAGGER_MS = 130;
+const CASES_AT_ONCE = 9;
 
 /**
  * @param {Case[]} cases
@@ -39,22 +40,27 @@ async function runOnce(cases) {
 /**
  * @param {Case[]} cases
  * @param {{runs: number, progress?: (line: string) => void}} how
- * @returns {Promise<Row[]>} one for each app of each case
+ * @returns {Promise<Row[]>}
  */
 async function measure(cases, { runs, progress }) {
-  /** @type {Outcome[][][]} */
+  /** @type {Array<Omit<Row, 'outcomes' | 'missed'> & {outcome: Outcome}>} */
   const results = [];
-  while (results.length < runs) {
-    progress?.(`managed Redis: run ${results.length + 1} of ${runs}, with ${cases.length} deployments`);
-    results.push(await runOnce(cases));
+  for (let run = 1; run <= runs; run++) {
+    progress?.(`managed Redis: run ${run} of ${runs}, with ${cases.length} deployments`);
+    for (let first = 0; first < cases.length; first += CASES_AT_ONCE) {
+      const group = cases.slice(first, first + CASES_AT_ONCE);
+      const outcomes = await runOnce(group);
+      for (const [i, { id, moveAfter, apps }] of group.entries())
+        results.push(...apps.map((app, j) => ({ id, moveAfter, app, outcome: outcomes[i][j] })));
+    }
   }
 
-  return cases.flatMap(({ apps, ...rest }, i) =>
-    apps.map((app, j) => {
-      const outcomes = results.map((result) => result[i][j]);
-      return { ...rest, app, outcomes, missed: missedTargets(faultById(rest.id), app, outcomes) };
-    })
-  );
+  const rows = Map.groupBy(results, ({ id, moveAfter, app }) => [id, moveAfter, app].join());
+  return [...rows.values()].map((own) => {
+    const [{ id, moveAfter, app }] = own;
+    const outcomes = own.map(({ outcome }) => outcome);
+    return { id, moveAfter, app, outcomes, missed: missedTargets(faultById(id), app, outcomes) };
+  });
 }
 
 module.exports = { measure };

@@ -11,36 +11,46 @@ const { faultById } = require('./faults');
 
 /** @import { Outcome, Row } from './types' */
 
-/** The counts that a cell names unless they were 0 in every run. */
-const PROBLEMS = /** @type {const} */ ({ failed: 'failed', lost: 'lost', twice: 'counted twice' });
-
 /** @param {number} ms */
 const duration = (ms) => (ms === Infinity ? 'no reply' : `${(ms / 1000).toFixed(1)} s`);
 
-/** @param {number[]} values @param {(value: number) => string} format */
-function medianAndHighest(values, format) {
-  const [middle, highest] = [median(values) ?? Infinity, Math.max(...values)].map(format);
-  return middle === highest ? middle : `${middle} (${highest})`;
+/** @type {Array<[title: string, figure: Exclude<keyof Outcome, 'log' | 'hasResumed'>, format: typeof count]>} */
+const COLUMNS = [
+  ['failed writes', 'failedWrites', count],
+  ['lost items', 'missing', count],
+  ['final counter', 'counter', count],
+  ['longest write', 'longestWrite', duration],
+  ['longest read', 'longestRead', duration],
+  ['longest `incrKey`', 'longestCount', duration]
+];
+const TITLES = ['the name moves after', 'app', ...COLUMNS.map(([title]) => title)];
+
+/**
+ * A counter can be wrong in both directions.
+ * @param {number[]} values
+ * @param {(value: number) => string} format
+ */
+function medianAndWorst(values, format) {
+  const furthest = values.reduce((a, b) => (Math.abs(b) > Math.abs(a) ? b : a));
+  const [middle, worst] = [median(values) ?? Infinity, furthest].map(format);
+  return middle === worst ? middle : `${middle} (${worst})`;
 }
 
-/** @param {Outcome[]} outcomes @returns {string} the longest write, and the writes that went wrong */
-function cell(outcomes) {
-  const longest = outcomes.map(({ unsettled, longestWrite }) => (unsettled > 0 ? Infinity : longestWrite));
-  const problems = Object.entries(PROBLEMS).flatMap(([key, text]) => {
-    const values = outcomes.map((outcome) => outcome[/** @type {keyof typeof PROBLEMS} */ (key)]);
-    return values.some(Boolean) ? `${medianAndHighest(values, count)} ${text}` : [];
-  });
-  return [medianAndHighest(longest, duration), ...problems].join(', ');
-}
+/** @param {Row} row @returns {string[]} */
+const figuresOf = ({ outcomes }) =>
+  COLUMNS.map(([, figure, format]) =>
+    medianAndWorst(
+      outcomes.map((outcome) => outcome[figure]),
+      format
+    )
+  );
 
 /** @param {Row} row */
-const conditionsOf = ({ moveAfter, isSecure }) => [`${moveAfter / 1000} s`, isSecure ? 'yes' : 'no'];
-const CONDITIONS = ['the name moves after', 'TLS and password'];
+const moveOf = ({ moveAfter }) => `${moveAfter / 1000} s`;
 
 /** @param {Row} row */
 const describe = (row) =>
-  `${APPS[row.app].title}, if the old primary ${faultById(row.id).title}, ` +
-  `and the name moves after ${row.moveAfter / 1000} s${row.isSecure ? ', with TLS' : ''}`;
+  `${APPS[row.app].title}, if the old primary ${faultById(row.id).title}, and the name moves after ${moveOf(row)}`;
 
 /** @param {Row} row @returns {string[]} */
 const logLines = (row) => [
@@ -55,23 +65,25 @@ function terminalTable(rows) {
     return missed.length === 0 ? 'yes' : `no: ${missed.join('; ')}`;
   };
   return drawTable([
-    ['fault', ...CONDITIONS, 'app', 'longest write, and problems', 'target met'],
-    ...rows.map((row) => [row.id, ...conditionsOf(row), row.app, cell(row.outcomes), verdict(row)])
+    ['fault', ...TITLES, 'target met'],
+    ...rows.map((row) => [row.id, moveOf(row), row.app, ...figuresOf(row), verdict(row)])
   ]);
 }
 
-/** @param {Row[]} rows @returns {string[]} the table, with a column for each app, and a note for each missed target */
+/** @param {Row[]} rows @returns {string[]} the table, and a note for each missed target */
 function paragraphsOf(rows) {
-  const cases = [...Map.groupBy(rows, (row) => [row.id, ...conditionsOf(row)].join()).values()];
-  const titles = cases[0].map(({ app }) => APPS[app].title);
   const lines = [
-    ['the old primary', ...CONDITIONS, ...titles],
-    ['---', '---:', '---', ...titles.map(() => '---:')],
-    ...cases.map((own, i) => [
-      own[0].id === cases[i - 1]?.[0].id ? '' : faultById(own[0].id).title,
-      ...conditionsOf(own[0]),
-      ...own.map(({ outcomes }) => cell(outcomes))
-    ])
+    ['the old primary', ...TITLES],
+    ['---', '---:', '---', ...COLUMNS.map(() => '---:')],
+    ...rows.map((row, i) => {
+      const isSameFault = row.id === rows[i - 1]?.id;
+      return [
+        isSameFault ? '' : faultById(row.id).title,
+        isSameFault && row.moveAfter === rows[i - 1].moveAfter ? '' : moveOf(row),
+        APPS[row.app].title,
+        ...figuresOf(row)
+      ];
+    })
   ];
   return [
     lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n'),
@@ -85,7 +97,7 @@ function paragraphsOf(rows) {
 function writePage(rows, server) {
   const method =
     `${describeMachine('managed', server)}, realtimedb-helpers ${versionOf(APPS.original.library)}. ` +
-    describeCells(rows[0].outcomes.length, ', and the highest value follows in parentheses if it differs');
+    describeCells(rows[0].outcomes.length, ', and the worst value follows in parentheses if it differs');
   writeSection(PAGE, 'managed', [method, ...paragraphsOf(rows)]);
 }
 
