@@ -5,6 +5,7 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { metricsText } = require('../../lib/metrics');
+const { counterSamples } = require('../../lib/metrics/statsd/samples');
 const { clientFor, proxiesFor, redisFor } = require('../support/fixtures');
 const { SERVICES } = require('../support/managed-services');
 const { nextEvent } = require('../support/next-event');
@@ -53,6 +54,10 @@ describe('without Sentinels', { concurrency: true }, () => {
     }
     assert.deepEqual([await writer.report(), await reader.report()], [[WARNING, WARNING, 2], [0]]);
     assert.match(metricsText([writer.client]), /^redis_native_possibly_lost_writes_total\S* 2$/m);
+    const sample = counterSamples(writer.client.stats()).find(
+      ({ name }) => name === 'redis.possibly_lost.count'
+    );
+    assert.equal(sample.value, 2);
   });
 
   for (const [name, denied] of Object.entries(SERVICES)) {

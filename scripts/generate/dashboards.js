@@ -11,7 +11,7 @@ const { ROOT } = require('../common/root');
  * @typedef {object} Panel
  * @property {string} title
  * @property {string} [unit]
- * @property {{influxdb: string, prometheus: string}} [description]
+ * @property {string} [description]
  * @property {Query[]} influxdb
  * @property {Query[]} prometheus
  */
@@ -57,7 +57,7 @@ const rate = (metric) => `rate(${metric}[$__rate_interval])`;
 /** Like `increase`, but without extrapolation. @param {string} metric */
 const added = (metric) => `clamp_min(${metric} - ${metric} offset $__rate_interval, 0)`;
 
-const NEEDS_SENTINELS = 'This panel shows only the failovers of Sentinels.';
+const POSSIBLY_LOST = 'possibly lost (without Sentinels: changes of the server)';
 
 /** @type {Row[]} */
 const ROWS = [
@@ -95,26 +95,23 @@ const ROWS = [
     panels: [
       {
         title: 'Failover duration',
-        description: { influxdb: NEEDS_SENTINELS, prometheus: NEEDS_SENTINELS },
+        description: 'This panel shows only the failovers of Sentinels.',
         unit: 's',
         influxdb: [influx('max("upper") / 1000', 'redis_failover_duration', ['app', 'hostname'])],
         prometheus: [prometheus(`max by (instance) (${added('redis_native_failover_seconds_total')})`)]
       },
       {
         title: 'Retried and possibly lost commands',
-        description: {
-          influxdb: `${NEEDS_SENTINELS} Without Sentinels, it stays empty even if writes are lost, so search the logs of the apps for "possibly lost".`,
-          prometheus:
-            'Without Sentinels, "possibly lost" does not count writes. Each client adds 1 when the server has restarted or was replaced, also in planned maintenance.'
-        },
-        influxdb: [influx(SUM, 'redis_failover_commands', ['outcome'])],
+        description:
+          'Without Sentinels, "possibly lost" does not count writes. Each client adds 1 when the server has restarted or was replaced, also in planned maintenance.',
+        influxdb: [
+          influx(SUM, 'redis_failover_commands', ['outcome']),
+          influx(SUM, 'redis_possibly_lost_count', [], POSSIBLY_LOST)
+        ],
         prometheus: [
           prometheus(`sum(${added('redis_native_commands_retried_total')})`, 'retried'),
           prometheus(`sum(${added('redis_native_commands_refused_total')})`, 'refused'),
-          prometheus(
-            `sum(${added('redis_native_possibly_lost_writes_total')})`,
-            'possibly lost (without Sentinels: changes of the server)'
-          )
+          prometheus(`sum(${added('redis_native_possibly_lost_writes_total')})`, POSSIBLY_LOST)
         ]
       },
       {
@@ -200,7 +197,7 @@ function dashboard(source) {
         id: panels.length + 1,
         type: 'timeseries',
         title: panel.title,
-        description: panel.description?.[source],
+        description: panel.description,
         datasource,
         gridPos: { x: at * w, y: y + 1, w, h: HEIGHT },
         fieldConfig: { defaults: { unit: panel.unit ?? 'short', min: 0 }, overrides: [] },

@@ -87,6 +87,7 @@ const counterSamples = (now, before) => [
   counter('redis.commands.count', increase(now.commands.submitted, before?.commands.submitted)),
   counter('redis.retries.count', increase(now.commands.retried, before?.commands.retried)),
   counter('redis.reconnects.count', increase(now.connections.again, before?.connections.again)),
+  counter('redis.possibly_lost.count', increase(now.possiblyLostWrites, before?.possiblyLostWrites)),
   ...countersByTag('redis.errors.count', 'code', now.errors, before?.errors),
   ...countersByTag('redis.failovers.count', 'outcome', outcomesOf(now), before && outcomesOf(before)),
   ...slowCommands(now, before),
