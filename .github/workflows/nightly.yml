@@ -222,6 +222,7 @@ jobs:
         check:
           - npm run chaos -- --deployments sentinels
           - npm run order
+          - npm run demotion
           - npm run combinations
           - npm run verdicts
           - npm run recovery
