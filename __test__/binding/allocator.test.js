@@ -10,6 +10,7 @@ const vm = require('node:vm');
 const { Worker } = require('node:worker_threads');
 const { host } = require('../../lib/connection/native/host');
 const { pollUntilNo } = require('../../scripts/servers/poll');
+const { runChild } = require('../support/child');
 const { clientFor, redisFor } = require('../support/fixtures');
 
 v8.setFlagsFromString('--expose-gc');
@@ -26,13 +27,12 @@ async function clientWithPrompt(t) {
 }
 
 /** @returns {Promise<number>} the page faults of this process for one command, in the best of several rounds */
-async function faultsOf(command) {
-  const COUNT = 400;
+async function faultsOf(command, count = 400) {
   const rounds = [];
   for (let round = 0; round < 4; round++) {
     const before = process.resourceUsage().minorPageFault;
-    for (let i = 0; i < COUNT; i++) await command();
-    rounds.push((process.resourceUsage().minorPageFault - before) / COUNT);
+    for (let i = 0; i < count; i++) await command();
+    rounds.push((process.resourceUsage().minorPageFault - before) / count);
   }
   return Math.min(...rounds);
 }
@@ -60,6 +60,19 @@ describe('large values', { skip: process.platform !== 'linux' && 'not applicable
       const faults = await faultsOf(command);
       assert.ok(faults < PROMPT.length / PAGE_BYTES / 2, `${command}: ${faults} page faults`);
     }
+  });
+
+  // The blocks that the other tests leave behind would change the result.
+  it('do not need new pages for requests of several megabytes either, in a new process', async (t) => {
+    const { host, port } = await redisFor(t);
+    const bytes = 3e6;
+    const script = `
+      const client = new Redis(options);
+      const value = Buffer.alloc(${bytes}, 'v');
+      const burst = () => Promise.all(Array.from({ length: 8 }, () => client.set('large', value)));
+      (${faultsOf})(burst, 10).then((faults) => console.log(String(faults / 8))).finally(() => client.quit());`;
+    const { stdout } = await runChild(script, { host, port });
+    assert.ok(Number.parseFloat(stdout) < bytes / PAGE_BYTES / 8, `${stdout} page faults`);
   });
 
   it('stay intact while worker threads that read other values are terminated', async (t) => {

@@ -4,7 +4,7 @@
 //! requests and replies would cause a page fault for every 4 kB. Only Rust's allocations come here; those of Node.js and
 //! of other addons are not affected.
 //!
-//! The allocator keeps a limited amount of freed blocks of 16 kB to 1 MB for reuse. Every two seconds, a task frees
+//! The allocator keeps a limited amount of freed blocks of 16 kB to 8 MB for reuse. Every two seconds, a task frees
 //! those that were not needed.
 
 #![allow(unsafe_code, reason = "an allocator deals in raw memory")]
@@ -20,19 +20,22 @@ pub(super) const IS_USED: bool = cfg!(all(target_os = "linux", not(sanitized)));
 /// The range of the block sizes that are reused. musl itself reuses smaller blocks. Larger ones
 /// are mostly buffers that grow in a burst, and keeping each of their sizes would cost much memory.
 const MIN_BLOCK_BYTES: usize = 16 << 10;
-const MAX_BLOCK_BYTES: usize = 1 << 20;
-/// `malloc` and V8 both put a large block just after the start of a page. On some AMD processors, glibc's `memcpy` is
-/// several times slower between such similar offsets.
-const BLOCK_ALIGN: usize = 512;
+const MAX_BLOCK_BYTES: usize = 8 << 20;
+/// The alignment of `malloc`. With a higher one, glibc cannot put a block where one of the same size was freed, so the
+/// process would need twice the memory.
+const BLOCK_ALIGN: usize = 16;
+/// A block begins this far into its allocation. `malloc` and V8 both put a large allocation just after the start of a
+/// page, and on some AMD processors, glibc's `memcpy` is several times slower between such similar offsets.
+const BLOCK_OFFSET: usize = 512;
 /// A block is at most a quarter larger than the allocation that uses it.
 const CLASSES_PER_DOUBLING: usize = 4;
 const CLASSES: usize =
     (MAX_BLOCK_BYTES / MIN_BLOCK_BYTES).ilog2() as usize * CLASSES_PER_DOUBLING + 1;
 
 /// V8 frees large replies only after up to 64 MB of them, and then all at once. glibc needs
-/// help only with the few blocks of the requests in flight. It would use further ones for other
-/// sizes, so keeping them would double the memory that bursts of different values need.
-const MAX_KEPT_BYTES: usize = if cfg!(target_env = "musl") { 64 << 20 } else { 8 << 20 };
+/// help only with the blocks of the requests in flight. It would use further ones for other
+/// sizes, so keeping them would add to the memory that bursts of different values need.
+const MAX_KEPT_BYTES: usize = if cfg!(target_env = "musl") { 64 << 20 } else { 32 << 20 };
 /// A block that was not needed for a whole interval is freed.
 const RELEASE_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -71,8 +74,24 @@ impl Class {
     }
 
     fn layout(self) -> Layout {
-        // SAFETY: the alignment is a power of two, and the size is at most `MAX_BLOCK_BYTES`.
-        unsafe { Layout::from_size_align_unchecked(self.bytes(), BLOCK_ALIGN) }
+        // SAFETY: the alignment is a power of two, and the size is far below `isize::MAX`.
+        unsafe { Layout::from_size_align_unchecked(BLOCK_OFFSET + self.bytes(), BLOCK_ALIGN) }
+    }
+
+    /// Returns a new block, or null if there is no memory.
+    fn allocate(self) -> *mut u8 {
+        // SAFETY: the layout is not empty, and the offset lies within it.
+        unsafe {
+            let start = System.alloc(self.layout());
+            if start.is_null() { start } else { start.add(BLOCK_OFFSET) }
+        }
+    }
+
+    /// # Safety
+    /// `block` must come from [`Class::allocate`] of this class, and must not be in use.
+    unsafe fn free(self, block: *mut u8) {
+        // SAFETY: that is the address which `System` has returned for this layout.
+        unsafe { System.dealloc(block.sub(BLOCK_OFFSET), self.layout()) };
     }
 }
 
@@ -98,7 +117,7 @@ impl Kept {
     /// Takes over a block, unless that would exceed the limit.
     ///
     /// # Safety
-    /// `block` must come from [`System`] with the layout of `class`, and must not be in use.
+    /// `block` must come from [`Class::allocate`] of `class`, and must not be in use.
     unsafe fn push(&mut self, class: Class, block: *mut u8) -> bool {
         if self.bytes + class.bytes() > MAX_KEPT_BYTES {
             return false;
@@ -152,41 +171,45 @@ impl Allocator {
         for class in (0..CLASSES).map(Class) {
             // The lock is taken for each block, so that no thread waits for a system call.
             for block in std::iter::from_fn(|| self.kept().pop_unused(class)) {
-                // SAFETY: a kept block comes from `System` with this layout, and nothing uses it.
-                unsafe { System.dealloc(block, class.layout()) };
+                // SAFETY: a kept block comes from this class, and nothing uses it.
+                unsafe { class.free(block) };
             }
         }
     }
 }
 
-// SAFETY: every block comes from `System`. An allocation with a class has the layout of that class,
-// which is at least as large and as aligned, and any other has its own. Callers pass the same
-// layout again, so each method finds the same class. A block is either kept or in use, never both.
+// SAFETY: an allocation with a class gets a block of that class, which is at least as large and as aligned. Any other
+// comes from `System` with its own layout. Callers pass the same layout again, so each method finds the same class. A
+// block is either kept or in use, never both.
 unsafe impl GlobalAlloc for Allocator {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
-        let class = Class::of(layout);
-        let reused = class.and_then(|class| self.kept().pop(class));
-        // SAFETY: neither layout is empty.
-        reused.unwrap_or_else(|| unsafe { System.alloc(class.map_or(layout, Class::layout)) })
+        // SAFETY: the caller guarantees that the layout is not empty.
+        let Some(class) = Class::of(layout) else { return unsafe { System.alloc(layout) } };
+        let reused = self.kept().pop(class);
+        reused.unwrap_or_else(|| class.allocate())
     }
 
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
-        let class = Class::of(layout);
-        let reused = class.and_then(|class| self.kept().pop(class));
-        // SAFETY: neither layout is empty, and a reused block is large enough.
+        // SAFETY: the caller guarantees that the layout is not empty, and a block is large enough.
         unsafe {
-            reused
-                .inspect(|block| block.write_bytes(0, layout.size()))
-                .unwrap_or_else(|| System.alloc_zeroed(class.map_or(layout, Class::layout)))
+            if Class::of(layout).is_none() {
+                return System.alloc_zeroed(layout);
+            }
+            let block = self.alloc(layout);
+            if !block.is_null() {
+                block.write_bytes(0, layout.size());
+            }
+            block
         }
     }
 
     unsafe fn dealloc(&self, block: *mut u8, layout: Layout) {
-        let class = Class::of(layout);
-        // SAFETY: the caller gives up the block, which has the layout of its class if it has one.
+        // SAFETY: the caller gives up the block, which comes from its class if it has one.
         unsafe {
-            if !class.is_some_and(|class| self.kept().push(class, block)) {
-                System.dealloc(block, class.map_or(layout, Class::layout));
+            let Some(class) = Class::of(layout) else { return System.dealloc(block, layout) };
+            let is_kept = self.kept().push(class, block);
+            if !is_kept {
+                class.free(block);
             }
         }
     }
@@ -284,7 +307,7 @@ mod tests {
 
     /// Sizes at and around the boundaries of the classes, and outside of their range.
     fn sizes() -> impl Strategy<Value = usize> {
-        (13..22_usize, 4..8_usize, 0..3_usize)
+        (13..25_usize, 4..8_usize, 0..3_usize)
             .prop_map(|(power, quarters, offset)| (quarters << (power - 2)) + offset - 1)
     }
 
@@ -336,7 +359,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(ProptestConfig::with_cases(32))]
+        #![proptest_config(ProptestConfig::with_cases(16))]
 
         #[test]
         fn allocations_keep_their_content_and_alignment(

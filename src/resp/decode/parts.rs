@@ -6,7 +6,7 @@ use super::scalar::text_after;
 use crate::resp::tape::{LARGE, Tape, token};
 
 /// Beyond this, memory is reserved as data arrives, and not for an announced length.
-const MAX_RESERVED_BYTES: usize = 1024 * 1024;
+const MAX_RESERVED_BYTES: usize = 8 * 1024 * 1024;
 
 const TOO_LONG_FOR_TEXT: &[u8] =
     b"TOOLONG the value is longer than a JavaScript string can be; ask for a Buffer";
