@@ -156,6 +156,14 @@ fn the_helpers_poll_the_address_several_times_a_second_in_the_first_minute_and_w
 }
 
 #[test]
+fn any_client_polls_the_address_several_times_a_second_while_it_holds_writes_back() {
+    let mut harness = Harness::serving_one();
+    let holds_back = |harness: &mut Harness| harness.input(Input::WritesHeldBack(1));
+    let polls = polls_within_a_minute(&mut harness, holds_back);
+    assert!((150..=240).contains(&polls), "{polls} times");
+}
+
+#[test]
 fn polling_keeps_its_interval_however_long_writes_are_refused() {
     let mut harness = Harness::serving_one();
     let refused = |harness: &mut Harness| harness.input(Input::Refused(1, Refusal::ReadOnly));
