@@ -6,6 +6,7 @@ const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const { demotionFor } = require('../support/demotion');
 const { clientFor } = require('../support/fixtures');
+const { ours } = require('../support/implementations');
 const { pollUntil } = require('../support/poll-until');
 
 /** Returns a client whose primary has been demoted. `events` gets its events `close`, and the messages of its errors. */
@@ -49,3 +50,16 @@ for (const [closing, closes] of [
     ]);
   });
 }
+
+it("a writable replica that has lost two connections still gets the helpers' writes", async (t) => {
+  const { address, demote, old, proxy } = await demotionFor(t);
+  await old.cli('CONFIG', 'SET', 'replica-read-only', 'no');
+  await demote();
+  const { client, addKey } = ours({ ...address, commandDeadline: 10_000 });
+  t.after(() => client.disconnect());
+  assert.equal(await addKey('a', 1), 'OK');
+
+  let losses = 0;
+  proxy.faultFor = ([name]) => (name === 'set' && losses++ < 2 ? { arrives: false } : undefined);
+  assert.deepEqual([await addKey('b', 1), losses], ['OK', 3]);
+});

@@ -11,6 +11,7 @@ const { SERVICES } = require('../support/managed-services');
 const { nextEvent } = require('../support/next-event');
 const { pollUntil } = require('../support/poll-until');
 const { standIn } = require('../support/stand-in');
+const { REFUSALS } = require('../support/write-refusals');
 
 const WARNING = 'has restarted or was replaced: acknowledged writes are possibly lost';
 
@@ -92,6 +93,16 @@ describe('without Sentinels', { concurrency: true }, () => {
     await pollUntil(() => client.health().refused > 0);
     await leadTo(second, client);
     await write;
+    assert.deepEqual(await report(), [0]);
+  });
+
+  it('a script or a refused write on a replica is no write', async (t) => {
+    const { first, second, address, leadTo } = await twoServers(t);
+    await REFUSALS.READONLY(first);
+    const { client, report } = appFor(t, address, { retry: 'never' });
+    await client.eval('return redis.call("get", KEYS[1])', 1, 'k');
+    await assert.rejects(client.set('k', 'v'), { code: 'READONLY' });
+    await leadTo(second, client);
     assert.deepEqual(await report(), [0]);
   });
 

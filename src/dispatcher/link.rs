@@ -23,6 +23,7 @@ pub struct Link {
     silence: Option<SilenceHold>,
     /// The role that the node has reported last.
     role: Role,
+    began_at_replica: bool,
     /// Set when another connection is about to replace this one. Nothing more is sent then.
     retired: Option<Retired>,
     /// Why the connection counts as lost. Its socket is kept only to find out whether the writes in flight have run.
@@ -46,6 +47,7 @@ impl Link {
             needs_select,
             silence: None,
             role,
+            began_at_replica: role.is_replica(),
             retired: None,
             lost_because: None,
             refusals,
@@ -140,6 +142,11 @@ impl Link {
             self.role = replication.role;
         }
         was_demoted
+    }
+
+    /// True if the node has reported no other role than that of a replica.
+    pub fn is_at_replica(&self) -> bool {
+        self.began_at_replica && self.role.is_replica()
     }
 
     /// See [`RefusedRequests::refuse_unsent`].
