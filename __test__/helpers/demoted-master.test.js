@@ -11,12 +11,12 @@ const { ours } = require('../support/implementations');
 
 /** Returns what `open` has connected to an address whose master has then become a replica. */
 async function demoted(t, open = ours, entries = []) {
-  const { address, demote, move, next } = await demotionFor(t);
+  const { address, demote, move, old, next } = await demotionFor(t);
   const app = open(address);
   t.after(() => app.client.disconnect());
   await app.client.mset('prompt', 'audio', ...entries);
   await demote();
-  return { ...app, next, move };
+  return { ...app, old, next, move };
 }
 
 describe('until the address of a demoted master moves', { concurrency: true }, () => {
@@ -81,6 +81,35 @@ describe('until the address of a demoted master moves', { concurrency: true }, (
     assert.equal(await sortedSetLength('queue:a:q'), 0);
     move();
     assert.deepEqual([await added, await next.cli('ZCARD', 'queue:a:q')], [1, 1]);
+  });
+
+  it('a person who enters a queue and hangs up does not stay in it', async (t) => {
+    const { addToSortedSet, retrieveByPatternSortedSet, sortedSetLength, next, move } = await demoted(t);
+    addToSortedSet('queue:a:q', 'person');
+    const removed = retrieveByPatternSortedSet('queue:a:q', '*person');
+    assert.equal(await sortedSetLength('queue:a:q'), 0);
+    move();
+    assert.deepEqual([await removed, await next.cli('ZCARD', 'queue:a:q')], [['person'], 0]);
+  });
+
+  it('without scripts, a phone call that ends is counted down', async (t) => {
+    const { incrKey, decrKeyIfExists, retrieveKey, old, next, move } = await demoted(t);
+    for (const server of [old, next]) await server.cli('ACL', 'SETUSER', 'default', '-@scripting');
+    assert.equal(await decrKeyIfExists('missing'), 0);
+    assert.equal(await incrKey('incalls:account:a'), 1);
+    const ended = decrKeyIfExists('incalls:account:a');
+    assert.equal(await retrieveKey('incalls:account:a'), null);
+    move();
+    await ended;
+    assert.equal(await next.cli('GET', 'incalls:account:a'), '0');
+  });
+
+  it('the transaction of a pipeline sees its write', async (t) => {
+    const { client, move } = await demoted(t);
+    const results = client.pipeline().set('k', 'v').multi().get('k').exec().exec();
+    assert.equal(await client.get('k'), null);
+    move();
+    assert.deepEqual((await results).at(-1), [null, ['v']]);
   });
 
   it('the reads of a pipeline see its write', async (t) => {

@@ -3,12 +3,13 @@
 const { setState, stateOf } = require('../../lib/client/handle');
 
 /**
- * Lets this package's helpers run on a client of ioredis. They keep their own state for each core, and read the options
- * and the database from it.
+ * Lets this package's helpers run on a client of ioredis. They keep their own state for each core, and read the options,
+ * the database and whether writes are kept from it.
  * @param {any} client
  */
 function asHandle(client) {
-  const state = /** @type {any} */ ({ core: { options: client.options, router: { database: 0 } } });
+  const router = { database: 0, main: { native: { health: () => ({ keepsWrites: false }) } } };
+  const state = /** @type {any} */ ({ core: { options: client.options, router } });
   return stateOf(client) ? client : setState(client, state);
 }
 

@@ -4,6 +4,7 @@
 
 const { isCallCounter, orEstimate } = require('./shared/estimated-count');
 const { returnIfExecuted } = require('./shared/catch-and-log');
+const { seeingWrites } = require('./shared/kept-writes');
 const { RECORDED, UNRECORDED } = require('./scripts/recorded-scripts');
 const { firstError } = require('./shared/results');
 const { scriptOrPlain } = require('./scripts/script-refusal');
@@ -69,7 +70,7 @@ async function incrementInTransaction(client, logger, key, expires) {
  */
 function decrementIfExists(client, state, key, isEvalRefused) {
   const plain = async () => {
-    const found = await client.exists(key);
+    const found = await seeingWrites(client).exists(key);
     return Number(found) === 0 ? found : client.decr(key);
   };
   return scriptOrPlain(client, state.scripts, {

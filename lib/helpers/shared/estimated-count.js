@@ -11,8 +11,8 @@
 // replica, whose counter still includes the calls that have ended since the demotion. That read could also make the
 // increment fail, if the next master lacks replicas.
 
-const { coreOf } = require('../../client/handle');
 const { clearInterval, setInterval } = require('../../clock');
+const { isKeepingWrites } = require('./kept-writes');
 
 /** @import { Client } from '../types' */
 
@@ -32,7 +32,7 @@ const isCallCounter = (key) => typeof key === 'string' && /^(?:in|out)calls:/.te
 function orEstimate(client, counted) {
   return new Promise((resolve, reject) => {
     const timer = setInterval(() => {
-      if (!coreOf(client).router.main.native.health().keepsWrites) return;
+      if (!isKeepingWrites(client)) return;
       clearInterval(timer);
       resolve(LOWEST_COUNT);
     }, CHECK_INTERVAL_MS).unref();

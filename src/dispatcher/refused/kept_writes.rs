@@ -25,7 +25,8 @@ impl RefusedRequests {
     }
 
     /// Which kept writes this request waits for no longer. Its own age counts too, because the refusal can be new on
-    /// each connection. Behind a write of its own pipeline it stays, because its caller waits for that write anyway.
+    /// each connection. It stays behind a write of its own pipeline, for which its caller waits anyway, and so does
+    /// the read by which a helper decides what to write.
     pub fn overtaking(&self, request: &Request) -> Overtaking {
         let may_overtake =
             request.flags.may_overtake() && !request.flags.contains(Flags::DEPENDS_ON_WRITE);
