@@ -7,7 +7,7 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
-const { withoutPasswords } = require('../../cli/terminal/hidden-passwords');
+const { withoutPasswords, withoutTokens } = require('../../cli/terminal/hidden-passwords');
 const { temporaryFolder } = require('../../scripts/servers/child-registry');
 const { inOneLine, runCommand } = require('../support/run-command');
 
@@ -228,4 +228,10 @@ describe('an app with resolutions', { concurrency: 2 }, () => {
     const { output } = await app.swap('--undo', '--spec', '^0.8.21');
     assert.match(output, /resolutions had git\+https:\/\/\*{3}@example\.org\/h\.git/);
   });
+});
+
+it("a query that only names an archive's commit stays visible", () => {
+  const url = 'https://example.org/archive.tgz?sha=v0.8.21';
+  assert.equal(withoutTokens(url), url);
+  assert.equal(withoutTokens(`${url}&private_token=s3cret`), 'https://example.org/archive.tgz?***');
 });

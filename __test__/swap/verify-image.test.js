@@ -55,6 +55,14 @@ describe("the verification and the app's image", { concurrency: 2 }, () => {
     assert.equal((await app.swap()).code, 1);
   });
 
+  it("only warns about a Dockerfile in a subfolder, beside the app's own", async () => {
+    const app = await swappedApp('node:24');
+    write(app.dir, 'tools/sipp/Dockerfile', 'FROM alpine\n');
+    const { code, output } = await app.swap();
+    assert.match(output, /WARNING tools.sipp.Dockerfile/);
+    assert.equal(code, 0, output);
+  });
+
   it('fails in a script that Node.js runs in the folder of the app', async () => {
     const { dir } = await swappedApp('node:24-alpine');
     const script = `process.exitCode = child_process.spawnSync(process.execPath, [process.argv[1], 'swap']).status`;

@@ -199,6 +199,11 @@ function fromHistory(dir) {
   const manifestAt = (/** @type {string} */ commit) =>
     manifestOf(show(commit, path.join(dir, 'package.json')));
 
+  /** Most commits have the same range, and its tarball is slow to read. @type {Map<string, boolean>} */
+  const swappedRanges = new Map();
+  const isSwappedRange = (/** @type {string} */ range) =>
+    swappedRanges.get(range) ?? swappedRanges.set(range, isSwapped(dir, range)).get(range);
+
   /** @param {string[]} known @returns {string[]} these commits, and the newest unswapped one of each other branch */
   function unswappedCommits(known) {
     const listed = git(
@@ -216,7 +221,7 @@ function fromHistory(dir) {
       .match(/\w+/g)
       ?.find((commit) =>
         helperDependencies(manifestAt(commit)).every(
-          ({ range }) => !isSwapped(dir, range) && !wasOurTarball(dir, range, commit)
+          ({ range }) => !isSwappedRange(range) && !wasOurTarball(dir, range, commit)
         )
       );
     return found ? unswappedCommits([...known, found]) : known;

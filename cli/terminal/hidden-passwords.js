@@ -52,7 +52,8 @@ const withoutTokens = (text) =>
       url
         .replace(/(?<=^[^/]+\/\/)[^/]*@/, '***@')
         .replace(TOKEN_IN_PATH, '$1***/')
-        .replace(/\?[^#']+/, '?***')
+        // GitLab's archives name their commit or branch like this.
+        .replace(/\?(?!(?:ref|sha)=[\w./-]+(?:[#']|$))[^#']+/, '?***')
     )
     // With these protocols, a user without a password is no secret.
     .replace(/\b((?:git|ssh):\/\/)[^\s"/:@]*:[^\s"/]*@/gi, '$1***@')
