@@ -11,12 +11,13 @@ const { sectionOf, textOf } = require('../support/docs');
 const { redisFor } = require('../support/fixtures');
 const { SERVICES, managedService } = require('../support/managed-services');
 const { pollUntil } = require('../support/poll-until');
+const { REFUSALS } = require('../support/write-refusals');
 
 const COUNTER = 'incalls:account:SID';
 
 /** Returns the code on the page that begins with these words. */
-const documented = (start) =>
-  textOf('docs/helpers.md')
+const documented = (start, page = 'docs/helpers.md') =>
+  textOf(page)
     .match(/`[^`\n]+`/g)
     .find((code) => code.startsWith(`\`${start}`))
     .slice(1, -1);
@@ -56,13 +57,19 @@ for (const service of Object.keys(SERVICES)) {
 
     const { host, port } = await managedService(t, server, service);
     const cli = server.binary.replace(/server$/, 'cli');
-    const send = async (start) =>
-      (await run(ROOT, ['sh', '-c', `"$0" -h ${host} -p ${port} ${documented(start)}`, cli])).trim();
+    const send = async (...code) =>
+      (await run(ROOT, ['sh', '-c', `"$0" -h ${host} -p ${port} ${documented(...code)}`, cli])).trim();
 
     assert.equal(await send('DBSIZE'), String(await server.cli('DBSIZE')));
     assert.match(await send('ZRANGE'), /^\d+:http:.+\/CALL_SID$/);
     assert.equal(await send("--scan --pattern 'in"), COUNTER);
     assert.equal(await send("--scan --pattern 'out"), 'outcalls:account:SID');
     assert.deepEqual([await send('GET'), await send('SET'), await send('GET')], ['1', 'OK', '0']);
+
+    // The same way leads to the cached audio in a full Redis.
+    await server.cli('MSET', 'tts:prompt', 'audio', 'KEY', 'audio');
+    await REFUSALS.OOM(server);
+    assert.equal(await send("--scan --pattern 'tts", 'docs/troubleshooting.md'), 'tts:prompt');
+    assert.equal(await send('UNLINK', 'docs/troubleshooting.md'), '1');
   });
 }
