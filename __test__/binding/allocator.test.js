@@ -75,6 +75,27 @@ describe('large values', { skip: process.platform !== 'linux' && 'not applicable
     assert.ok(Number.parseFloat(stdout) < bytes / PAGE_BYTES / 8, `${stdout} page faults`);
   });
 
+  it('leave no memory behind after a burst of requests, in a new process', async (t) => {
+    const { host, port } = await redisFor(t);
+    const script = `(async () => {
+      const client = new Redis(options);
+      const value = 'p'.repeat(${PROMPT.length});
+      await client.set('prompt', value);
+      const before = process.memoryUsage.rss();
+      for (let i = 0; i < 5; i++) await Promise.all(Array.from({ length: 500 }, () => client.set('prompt', value)));
+      setInterval(() => {
+        gc();
+        if (process.memoryUsage.rss() < before + 15e6) process.exit();
+      }, 500);
+    })();`;
+    const { code, stderr } = await runChild(
+      script,
+      { host, port },
+      { flags: ['--expose-gc'], limit: 30_000 }
+    );
+    assert.equal(code, 0, stderr);
+  });
+
   it('stay intact while worker threads that read other values are terminated', async (t) => {
     const { client, address } = await clientWithPrompt(t);
     await client.set('other', 'o'.repeat(PROMPT.length));

@@ -10,6 +10,7 @@
 #![allow(unsafe_code, reason = "an allocator deals in raw memory")]
 
 use std::alloc::{GlobalAlloc, Layout, System};
+use std::ffi::{c_int, c_void};
 use std::ptr::null_mut;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -38,6 +39,14 @@ const CLASSES: usize =
 const MAX_KEPT_BYTES: usize = if cfg!(target_env = "musl") { 64 << 20 } else { 32 << 20 };
 /// A block that was not needed for a whole interval is freed.
 const RELEASE_INTERVAL: Duration = Duration::from_secs(2);
+
+const MADV_DONTNEED: c_int = 4;
+
+// SAFETY: these are the declarations of the C library.
+unsafe extern "C" {
+    safe fn getpagesize() -> c_int;
+    fn madvise(start: *mut c_void, bytes: usize, advice: c_int) -> c_int;
+}
 
 #[cfg_attr(all(target_os = "linux", not(sanitized)), global_allocator)]
 static ALLOCATOR: Allocator = Allocator::new();
@@ -92,6 +101,21 @@ impl Class {
     unsafe fn free(self, block: *mut u8) {
         // SAFETY: that is the address which `System` has returned for this layout.
         unsafe { System.dealloc(block.sub(BLOCK_OFFSET), self.layout()) };
+    }
+
+    /// Frees a block, and returns its pages to the kernel. glibc would keep those that lie below a block in use.
+    ///
+    /// # Safety
+    /// The same as for [`Class::free`].
+    unsafe fn release(self, block: *mut u8) {
+        let page = getpagesize().unsigned_abs() as usize;
+        let skipped = block.align_offset(page).min(self.bytes());
+        let whole_pages = (self.bytes() - skipped) / page * page;
+        // SAFETY: the pages lie within the block, whose content is not needed. After a failure, they only stay mapped.
+        unsafe {
+            madvise(block.add(skipped).cast(), whole_pages, MADV_DONTNEED);
+            self.free(block);
+        }
     }
 }
 
@@ -172,7 +196,7 @@ impl Allocator {
             // The lock is taken for each block, so that no thread waits for a system call.
             for block in std::iter::from_fn(|| self.kept().pop_unused(class)) {
                 // SAFETY: a kept block comes from this class, and nothing uses it.
-                unsafe { class.free(block) };
+                unsafe { class.release(block) };
             }
         }
     }
