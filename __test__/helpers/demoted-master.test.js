@@ -10,11 +10,12 @@ const { demotionFor } = require('../support/demotion');
 const { ours } = require('../support/implementations');
 
 /** Returns what `open` has connected to an address whose master has then become a replica. */
-async function demoted(t, open = ours, entries = []) {
+async function demoted(t, open = ours, entries = [], commands = []) {
   const { address, demote, move, old, next } = await demotionFor(t);
   const app = open(address);
   t.after(() => app.client.disconnect());
   await app.client.mset('prompt', 'audio', ...entries);
+  await app.client.pipeline(commands).exec();
   await demote();
   return { ...app, old, next, move };
 }
@@ -83,13 +84,16 @@ describe('until the address of a demoted master moves', { concurrency: true }, (
     assert.deepEqual([await added, await next.cli('ZCARD', 'queue:a:q')], [1, 1]);
   });
 
-  it('a person who enters a queue and hangs up does not stay in it', async (t) => {
-    const { addToSortedSet, retrieveByPatternSortedSet, sortedSetLength, next, move } = await demoted(t);
-    addToSortedSet('queue:a:q', 'person');
-    const removed = retrieveByPatternSortedSet('queue:a:q', '*person');
-    assert.equal(await sortedSetLength('queue:a:q'), 0);
-    move();
-    assert.deepEqual([await removed, await next.cli('ZCARD', 'queue:a:q')], [['person'], 0]);
+  it('an agent does not get a person who has hung up, although another waits to enter the queue', async (t) => {
+    const app = await demoted(t, undefined, [], [['zadd', 'queue:a:q', 1, '1:gone', 2, '2:waiting']]);
+    await app.next.cli('ZADD', 'queue:a:q', 1, '1:gone', 2, '2:waiting');
+    app.addToSortedSet('queue:a:q', 'new');
+    const removed = app.retrieveByPatternSortedSet('queue:a:q', '*gone');
+    assert.deepEqual(await app.retrieveByPatternSortedSet('queue:a:q', '*nobody'), []);
+    await app.sortedSetLength('queue:a:q');
+    const served = app.retrieveFromSortedSet('queue:a:q');
+    app.move();
+    assert.deepEqual([await removed, await served], [['gone'], 'waiting']);
   });
 
   it('without scripts, a phone call that ends is counted down', async (t) => {

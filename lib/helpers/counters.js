@@ -2,9 +2,10 @@
 
 // The counters keep jambonz's call limits, and never expire. So each call must count exactly once.
 
-const { isCallCounter, orEstimate } = require('./shared/estimated-count');
+const { delayedHandle, deriveHandle } = require('../client/handle');
+const { performance } = require('../clock');
+const { isCallCounter, isKeepingWrites, orEstimate } = require('./shared/estimated-count');
 const { returnIfExecuted } = require('./shared/catch-and-log');
-const { seeingWrites } = require('./shared/kept-writes');
 const { RECORDED, UNRECORDED } = require('./scripts/recorded-scripts');
 const { firstError } = require('./shared/results');
 const { scriptOrPlain } = require('./scripts/script-refusal');
@@ -70,8 +71,13 @@ async function incrementInTransaction(client, logger, key, expires) {
  */
 function decrementIfExists(client, state, key, isEvalRefused) {
   const plain = async () => {
-    const found = await seeingWrites(client).exists(key);
-    return Number(found) === 0 ? found : client.decr(key);
+    const startedAt = performance.now();
+    // If this read overtook a kept increment, the decrement would be lost. The caller gets no second such wait.
+    const found = await deriveHandle(/** @type {any} */ (client), { seesWrites: true }).exists(key);
+    if (Number(found) === 0) return found;
+    return (isKeepingWrites(client) ? delayedHandle(client, performance.now() - startedAt) : client).decr(
+      key
+    );
   };
   return scriptOrPlain(client, state.scripts, {
     script: UNRECORDED.decrementIfExists,

@@ -11,8 +11,8 @@
 // replica, whose counter still includes the calls that have ended since the demotion. That read could also make the
 // increment fail, if the next master lacks replicas.
 
+const { coreOf } = require('../../client/handle');
 const { clearInterval, setInterval } = require('../../clock');
-const { isKeepingWrites } = require('./kept-writes');
 
 /** @import { Client } from '../types' */
 
@@ -22,6 +22,9 @@ const LOWEST_COUNT = 1;
 
 /** @param {unknown} key */
 const isCallCounter = (key) => typeof key === 'string' && /^(?:in|out)calls:/.test(key);
+
+/** True while the writes wait for the next master. @param {Client} client */
+const isKeepingWrites = (client) => coreOf(client).router.main.native.health().keepsWrites;
 
 /**
  * @template Count
@@ -40,4 +43,4 @@ function orEstimate(client, counted) {
   });
 }
 
-module.exports = { isCallCounter, orEstimate };
+module.exports = { isCallCounter, isKeepingWrites, orEstimate };

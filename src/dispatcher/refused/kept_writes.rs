@@ -26,7 +26,7 @@ impl RefusedRequests {
 
     /// Which kept writes this request waits for no longer. Its own age counts too, because the refusal can be new on
     /// each connection. It stays behind a write of its own pipeline, for which its caller waits anyway, and so does
-    /// the read by which a helper decides what to write.
+    /// the `EXISTS` before a decrement.
     pub fn overtaking(&self, request: &Request) -> Overtaking {
         let may_overtake =
             request.flags.may_overtake() && !request.flags.contains(Flags::DEPENDS_ON_WRITE);
