@@ -18,10 +18,11 @@ use std::time::Duration;
 /// Whether the addon uses this allocator. A sanitizer would not notice the use of a block that is only kept.
 pub(super) const IS_USED: bool = cfg!(all(target_os = "linux", not(sanitized)));
 
-/// The range of the block sizes that are reused. musl itself reuses smaller blocks. Larger ones
-/// are mostly buffers that grow in a burst, and keeping each of their sizes would cost much memory.
+/// The range of the block sizes that are reused. musl itself reuses smaller blocks.
 const MIN_BLOCK_BYTES: usize = 16 << 10;
 const MAX_BLOCK_BYTES: usize = 8 << 20;
+/// A larger block is not kept if its buffer is resized. A buffer that grows in a burst would leave one of each size.
+const MAX_RESIZED_BYTES: usize = 1 << 20;
 /// The alignment of `malloc`. With a higher one, glibc cannot put a block where one of the same size was freed, so the
 /// process would need twice the memory.
 const BLOCK_ALIGN: usize = 16;
@@ -246,11 +247,15 @@ unsafe impl GlobalAlloc for Allocator {
             match (Class::of(layout), Class::of(new_layout)) {
                 (None, None) => System.realloc(block, layout, new_size),
                 (old, new) if old == new => block,
-                _ => {
+                (old, _) => {
                     let moved = self.alloc(new_layout);
-                    if !moved.is_null() {
-                        moved.copy_from_nonoverlapping(block, layout.size().min(new_size));
-                        self.dealloc(block, layout);
+                    if moved.is_null() {
+                        return moved;
+                    }
+                    moved.copy_from_nonoverlapping(block, layout.size().min(new_size));
+                    match old.filter(|class| class.bytes() > MAX_RESIZED_BYTES) {
+                        Some(class) => class.free(block),
+                        None => self.dealloc(block, layout),
                     }
                     moved
                 }
@@ -355,6 +360,18 @@ mod tests {
             assert_eq!(release(&allocator), 3 * SIZE);
         }
         assert_eq!(release(&allocator), 0);
+    }
+
+    #[test]
+    fn a_buffer_that_grows_leaves_only_its_small_blocks() {
+        let allocator = Allocator::new();
+        let mut block = Block::new(&allocator, MAX_RESIZED_BYTES, 1, 1);
+        for factor in [2, 4, 8] {
+            block.resize(factor * MAX_RESIZED_BYTES);
+        }
+        assert_eq!(allocator.kept().bytes, MAX_RESIZED_BYTES);
+        drop(block);
+        assert_releases_everything(&allocator);
     }
 
     #[test]
