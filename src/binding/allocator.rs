@@ -18,11 +18,14 @@ use std::time::Duration;
 /// Whether the addon uses this allocator. A sanitizer would not notice the use of a block that is only kept.
 pub(super) const IS_USED: bool = cfg!(all(target_os = "linux", not(sanitized)));
 
-/// The range of the block sizes that are reused. musl itself reuses smaller blocks.
+/// The range of the allocations that get a block. musl itself reuses smaller ones.
 const MIN_BLOCK_BYTES: usize = 16 << 10;
-const MAX_BLOCK_BYTES: usize = 8 << 20;
-/// A larger block is not kept if its buffer is resized. A buffer that grows in a burst would leave one of each size.
-const MAX_RESIZED_BYTES: usize = 1 << 20;
+const MAX_BLOCK_BYTES: usize = 1 << 30;
+/// A larger block is never kept.
+const MAX_KEPT_BLOCK_BYTES: usize = 8 << 20;
+/// The C library resizes a larger block, which it can do without a copy. Otherwise a buffer that grows in a burst would
+/// leave a block of each size behind, either here or in glibc's heap.
+const MAX_COPIED_BYTES: usize = 1 << 20;
 /// The alignment of `malloc`. With a higher one, glibc cannot put a block where one of the same size was freed, so the
 /// process would need twice the memory.
 const BLOCK_ALIGN: usize = 16;
@@ -31,8 +34,8 @@ const BLOCK_ALIGN: usize = 16;
 const BLOCK_OFFSET: usize = 512;
 /// A block is at most a quarter larger than the allocation that uses it.
 const CLASSES_PER_DOUBLING: usize = 4;
-const CLASSES: usize =
-    (MAX_BLOCK_BYTES / MIN_BLOCK_BYTES).ilog2() as usize * CLASSES_PER_DOUBLING + 1;
+const KEPT_CLASSES: usize =
+    (MAX_KEPT_BLOCK_BYTES / MIN_BLOCK_BYTES).ilog2() as usize * CLASSES_PER_DOUBLING + 1;
 
 /// V8 frees large replies only after up to 64 MB of them, and then all at once. glibc needs
 /// help only with the blocks of the requests in flight. It would use further ones for other
@@ -66,7 +69,7 @@ pub(super) async fn release_periodically() {
 struct Class(usize);
 
 impl Class {
-    /// The smallest class that fits, or `None` if such an allocation is not reused.
+    /// The smallest class that fits, or `None` if such an allocation gets no block.
     fn of(layout: Layout) -> Option<Self> {
         let size = layout.size();
         if !(MIN_BLOCK_BYTES..=MAX_BLOCK_BYTES).contains(&size) || layout.align() > BLOCK_ALIGN {
@@ -98,10 +101,22 @@ impl Class {
     }
 
     /// # Safety
-    /// `block` must come from [`Class::allocate`] of this class, and must not be in use.
+    /// `block` must be a block of this class, and must not be in use.
     unsafe fn free(self, block: *mut u8) {
         // SAFETY: that is the address which `System` has returned for this layout.
         unsafe { System.dealloc(block.sub(BLOCK_OFFSET), self.layout()) };
+    }
+
+    /// Turns a block into one of class `new`. Returns null if there is no memory, and the block then stays valid.
+    ///
+    /// # Safety
+    /// `block` must be a block of this class.
+    unsafe fn resize(self, block: *mut u8, new: Self) -> *mut u8 {
+        // SAFETY: that is the address which `System` has returned for this layout, and the offset lies within the new one.
+        unsafe {
+            let start = System.realloc(block.sub(BLOCK_OFFSET), self.layout(), new.layout().size());
+            if start.is_null() { start } else { start.add(BLOCK_OFFSET) }
+        }
     }
 
     /// Frees a block, and returns its pages to the kernel. glibc would keep those that lie below a block in use.
@@ -134,17 +149,17 @@ unsafe impl Send for Stack {}
 
 /// All kept blocks. Its methods must not allocate, because they run under the allocator's lock.
 struct Kept {
-    stacks: [Stack; CLASSES],
+    stacks: [Stack; KEPT_CLASSES],
     bytes: usize,
 }
 
 impl Kept {
-    /// Takes over a block, unless that would exceed the limit.
+    /// Takes over a block, unless that would exceed a limit.
     ///
     /// # Safety
-    /// `block` must come from [`Class::allocate`] of `class`, and must not be in use.
+    /// `block` must be a block of `class`, and must not be in use.
     unsafe fn push(&mut self, class: Class, block: *mut u8) -> bool {
-        if self.bytes + class.bytes() > MAX_KEPT_BYTES {
+        if class.0 >= KEPT_CLASSES || self.bytes + class.bytes() > MAX_KEPT_BYTES {
             return false;
         }
         let stack = &mut self.stacks[class.0];
@@ -157,7 +172,7 @@ impl Kept {
     }
 
     fn pop(&mut self, class: Class) -> Option<*mut u8> {
-        let stack = &mut self.stacks[class.0];
+        let stack = self.stacks.get_mut(class.0)?;
         stack.count = stack.count.checked_sub(1)?;
         stack.unused = stack.unused.min(stack.count);
         let block = stack.top;
@@ -184,7 +199,7 @@ struct Allocator(Mutex<Kept>);
 impl Allocator {
     const fn new() -> Self {
         let empty = Stack { top: null_mut(), count: 0, unused: 0 };
-        Self(Mutex::new(Kept { stacks: [empty; CLASSES], bytes: 0 }))
+        Self(Mutex::new(Kept { stacks: [empty; KEPT_CLASSES], bytes: 0 }))
     }
 
     fn kept(&self) -> MutexGuard<'_, Kept> {
@@ -193,7 +208,7 @@ impl Allocator {
 
     /// Frees the blocks that were not needed since the last call.
     fn release_unused(&self) {
-        for class in (0..CLASSES).map(Class) {
+        for class in (0..KEPT_CLASSES).map(Class) {
             // The lock is taken for each block, so that no thread waits for a system call.
             for block in std::iter::from_fn(|| self.kept().pop_unused(class)) {
                 // SAFETY: a kept block comes from this class, and nothing uses it.
@@ -247,15 +262,12 @@ unsafe impl GlobalAlloc for Allocator {
             match (Class::of(layout), Class::of(new_layout)) {
                 (None, None) => System.realloc(block, layout, new_size),
                 (old, new) if old == new => block,
-                (old, _) => {
+                (Some(old), Some(new)) if old.bytes() > MAX_COPIED_BYTES => old.resize(block, new),
+                _ => {
                     let moved = self.alloc(new_layout);
-                    if moved.is_null() {
-                        return moved;
-                    }
-                    moved.copy_from_nonoverlapping(block, layout.size().min(new_size));
-                    match old.filter(|class| class.bytes() > MAX_RESIZED_BYTES) {
-                        Some(class) => class.free(block),
-                        None => self.dealloc(block, layout),
+                    if !moved.is_null() {
+                        moved.copy_from_nonoverlapping(block, layout.size().min(new_size));
+                        self.dealloc(block, layout);
                     }
                     moved
                 }
@@ -342,9 +354,12 @@ mod tests {
 
     #[test]
     fn a_class_fits_its_sizes_and_wastes_at_most_a_quarter() {
-        for size in MIN_BLOCK_BYTES..=MAX_BLOCK_BYTES {
-            let class = Class::of(Layout::from_size_align(size, 1).unwrap()).unwrap();
-            assert!(class.0 < CLASSES && (size..=size + size / 4).contains(&class.bytes()));
+        let class_of = |size| Class::of(Layout::from_size_align(size, 1).unwrap()).unwrap();
+        let larger = (MAX_KEPT_BLOCK_BYTES + 1..=MAX_BLOCK_BYTES).rev().step_by(4096);
+        for size in (MIN_BLOCK_BYTES..=MAX_KEPT_BLOCK_BYTES).chain(larger) {
+            let class = class_of(size);
+            assert!((size..=size + size / 4).contains(&class.bytes()));
+            assert_eq!(class.0 < KEPT_CLASSES, size <= MAX_KEPT_BLOCK_BYTES);
         }
     }
 
@@ -365,11 +380,11 @@ mod tests {
     #[test]
     fn a_buffer_that_grows_leaves_only_its_small_blocks() {
         let allocator = Allocator::new();
-        let mut block = Block::new(&allocator, MAX_RESIZED_BYTES, 1, 1);
+        let mut block = Block::new(&allocator, MAX_COPIED_BYTES, 1, 1);
         for factor in [2, 4, 8] {
-            block.resize(factor * MAX_RESIZED_BYTES);
+            block.resize(factor * MAX_COPIED_BYTES);
         }
-        assert_eq!(allocator.kept().bytes, MAX_RESIZED_BYTES);
+        assert_eq!(allocator.kept().bytes, MAX_COPIED_BYTES);
         drop(block);
         assert_releases_everything(&allocator);
     }
@@ -377,7 +392,9 @@ mod tests {
     #[test]
     fn no_more_than_the_limit_is_kept() {
         let allocator = Allocator::new();
-        drop(blocks(&allocator, MAX_KEPT_BYTES / MAX_BLOCK_BYTES + 2, MAX_BLOCK_BYTES));
+        drop(blocks(&allocator, 1, MAX_KEPT_BLOCK_BYTES + 1));
+        assert_eq!(allocator.kept().bytes, 0);
+        drop(blocks(&allocator, MAX_KEPT_BYTES / MAX_KEPT_BLOCK_BYTES + 2, MAX_KEPT_BLOCK_BYTES));
         assert_eq!(allocator.kept().bytes, MAX_KEPT_BYTES);
         assert_releases_everything(&allocator);
     }
