@@ -71,19 +71,23 @@ async function relayTo(t, target, { closesAt } = {}) {
 const socketTable = () => fs.readFileSync('/proc/net/tcp', 'utf8');
 const inTable = (port) => `0100007F:${port.toString(16).toUpperCase().padStart(4, '0')}`;
 
-/** Whether the kernel still has a socket with this local port, which could retransmit. */
-const isOpen = (port) => new RegExp(`^ *\\d+: ${inTable(port)} `, 'm').test(socketTable());
+/**
+ * Whether the kernel still has the socket between these ports, which could retransmit. A socket to another server can
+ * have the same local port.
+ */
+const hasSocket = (from, to) => socketTable().includes(`: ${inTable(from)} ${inTable(to)} `);
 
 /** Whether the client with this port has acknowledged all replies. Until then, its server could not send a FIN. */
 const hasAcknowledged = (port) => new RegExp(`[\\dA-F] ${inTable(port)} 01 00000000:`).test(socketTable());
 
 /**
  * Cuts a client off from its server, and calls `write`. Returns when the client has reported the loss.
- * @returns the reply, and functions that let new connections pass again, or the old one
+ * @returns the reply, a check for the old socket, and functions that let new connections pass again, or the old one
  */
 async function partition(server, client, write = () => client.incr('n')) {
   const port = server.clientPort?.() ?? (await portOf(client));
-  await pollUntil(() => hasAcknowledged(port));
+  const isOpen = () => hasSocket(port, server.port);
+  await pollUntil(() => isOpen() && hasAcknowledged(port));
   const healOld = drop(`tcp sport ${port} tcp dport ${server.port}`);
   const healNew = drop(`tcp dport ${server.port} tcp flags syn`);
 
@@ -91,7 +95,7 @@ async function partition(server, client, write = () => client.incr('n')) {
   const reply = write();
   reply.catch(() => {});
   await lost;
-  return { reply, port, healOld, healNew };
+  return { reply, isOpen, healOld, healNew };
 }
 
 async function connected(t, serverOptions, clientOptions) {
@@ -107,14 +111,14 @@ inOwnNetwork(network, () => {
       const { server, client } = await connected(t);
       const write = () =>
         Promise.all([client.incr('n'), client.get('n'), client.multi().incr('n').exec(), client.incr('n')]);
-      const { reply, healNew, port } = await partition(server, client, write);
+      const { reply, healNew, isOpen } = await partition(server, client, write);
       assert.notEqual(client.health().state, 'ready');
       assert.equal(client.health().node, undefined);
 
       const later = client.incr('n');
       healNew();
       assert.deepEqual([await reply, await later], [[1, '1', [[null, 2]], 3], 4]);
-      await pollUntil(() => !isOpen(port));
+      await pollUntil(() => !isOpen());
       assert.equal(await server.cli('GET', 'n'), '4');
     });
 
@@ -157,9 +161,9 @@ inOwnNetwork(network, () => {
     it('never runs after it has failed at its deadline', async (t) => {
       const { server, client } = await connected(t);
       const write = () => client.withOptions({ deadline: 8_000 }).incr('n');
-      const { reply, port, healOld, healNew } = await partition(server, client, write);
+      const { reply, isOpen, healOld, healNew } = await partition(server, client, write);
       await assert.rejects(reply, { executed: 'maybe' });
-      await pollUntil(() => !isOpen(port), { timeout: 2_000 });
+      await pollUntil(() => !isOpen(), { timeout: 2_000 });
       healOld();
       healNew();
       assert.equal(await client.get('n'), null);
@@ -168,10 +172,10 @@ inOwnNetwork(network, () => {
     it('fails when the client closes, or gives up after maxRetriesPerRequest', async (t) => {
       for (const options of [{}, { maxRetriesPerRequest: 1 }]) {
         const { server, client } = await connected(t, {}, options);
-        const { reply, port } = await partition(server, client);
+        const { reply, isOpen } = await partition(server, client);
         if (!options.maxRetriesPerRequest) client.disconnect();
         await assert.rejects(reply, MAYBE_EXECUTED);
-        await pollUntil(() => !isOpen(port), { timeout: 2_000 });
+        await pollUntil(() => !isOpen(), { timeout: 2_000 });
       }
     });
 
@@ -197,10 +201,10 @@ inOwnNetwork(network, () => {
     const { client, pushBack } = createHelpers({ host: server.host, port: server.port, ...login, ...QUICK });
     t.after(() => client.disconnect());
 
-    const { reply, port, healNew } = await partition(server, client, () => pushBack('list', 'a'));
+    const { reply, isOpen, healNew } = await partition(server, client, () => pushBack('list', 'a'));
     healNew();
     assert.equal(await reply, 1);
-    assert.equal(isOpen(port), false);
+    assert.equal(isOpen(), false);
   });
 
   describe('without a proof, a write fails as maybe executed', { concurrency: true }, () => {
