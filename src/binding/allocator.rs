@@ -21,7 +21,7 @@ pub(super) const IS_USED: bool = cfg!(all(target_os = "linux", not(sanitized)));
 /// The range of the allocations that get a block. musl itself reuses smaller ones.
 const MIN_BLOCK_BYTES: usize = 16 << 10;
 const MAX_BLOCK_BYTES: usize = 1 << 30;
-/// A larger block is never kept.
+/// A larger block is never kept. It still has a class and the offset, so that a kept block can be resized to it.
 const MAX_KEPT_BLOCK_BYTES: usize = 8 << 20;
 /// The C library resizes a larger block, which it can do without a copy. Otherwise a buffer that grows in a burst would
 /// leave a block of each size behind, either here or in glibc's heap.
