@@ -24,21 +24,29 @@ const [KEYS, CONFERENCES] = [
   ['conf:a:daily', 'conf:a:weekly']
 ];
 const COUNTERS = ['incalls:account:a', 'outcalls:account:a', 'ticket'];
-const CALL_SIDS = ['c1', 'c2'];
+/**
+ * After this many calls of helpers, the next phone call begins, and the previous one can be deleted. As in jambonz, a
+ * deleted call never begins again. If it did, the cleanup of a listing or of a purge could remove its new entry, even
+ * on a healthy server and with realtimedb-helpers.
+ */
+const STEPS_PER_PHONE_CALL = 60;
 
 /**
  * @param {Random} random
- * @param {string} unique sorts after all earlier values
+ * @param {number} serial the number of earlier calls
  * @returns {Record<Kind, Array<[string, ...any[]]>>} every possible call
  */
-function choices(random, unique) {
+function choices(random, serial) {
+  // This value sorts after all earlier ones.
+  const unique = `v${String(serial).padStart(5, '0')}`;
   /** @param {any[]} values */
   const pick = (values) => values[random(values.length)];
-  const [key, conference, counter, callSid] = [KEYS, CONFERENCES, COUNTERS, CALL_SIDS].map(pick);
+  const [previous, newest] = [0, 1].map((at) => `c${Math.floor(serial / STEPS_PER_PHONE_CALL) + at}`);
+  const [key, conference, counter, callSid] = [KEYS, CONFERENCES, COUNTERS, [previous, newest]].map(pick);
   const [item, expiry] = [pick(['x', 'y', 'z']), pick([0, HOUR])];
   const status = pick([
-    { sipStatus: 100, callStatus: 'trying' },
-    { sipStatus: 200, callStatus: 'in-progress' }
+    { callSid: newest, sipStatus: 100, callStatus: 'trying' },
+    { callSid, sipStatus: 200, callStatus: 'in-progress' }
   ]);
 
   return {
@@ -61,8 +69,8 @@ function choices(random, unique) {
       ['retrieveFromSortedSet', QUEUE],
       ['createEphemeralGateway', GATEWAY, item, HOUR],
       ['deleteEphemeralGateway', GATEWAY, item],
-      ['updateCallStatus', { accountSid: ACCOUNT, callSid, callId: unique, ...status }, 'http://fs.test'],
-      ['deleteCall', ACCOUNT, callSid]
+      ['updateCallStatus', { accountSid: ACCOUNT, callId: unique, ...status }, 'http://fs.test'],
+      ['deleteCall', ACCOUNT, previous]
     ],
     read: [
       ['retrieveKey', key],
@@ -97,7 +105,7 @@ function choices(random, unique) {
 
 /** @type {(random: Random, serial: number) => Call[]} */
 const possibleCalls = (random, serial) =>
-  Object.entries(choices(random, `v${String(serial).padStart(5, '0')}`)).flatMap(([kind, calls]) =>
+  Object.entries(choices(random, serial)).flatMap(([kind, calls]) =>
     calls.map(([helper, ...args]) => ({ kind: /** @type {Kind} */ (kind), helper, args }))
   );
 
@@ -138,7 +146,7 @@ const peopleIn = async ({ client }, queue) =>
  */
 async function readOrderedData(helpers) {
   const { client } = helpers;
-  const hashes = [...CONFERENCES, ...CALL_SIDS.map((sid) => `call:${ACCOUNT}:${sid}`)];
+  const hashes = [...CONFERENCES, ...(await client.keys('call:*')).sort()];
   const expiring = [...KEYS, ...COUNTERS, ...hashes];
   return {
     strings: await client.mget(...KEYS, ...COUNTERS),
