@@ -8,7 +8,6 @@ const { describe, it } = require('node:test');
 const v8 = require('node:v8');
 const vm = require('node:vm');
 const { Worker } = require('node:worker_threads');
-const { host } = require('../../lib/connection/native/host');
 const { pollUntilNo } = require('../../scripts/servers/poll');
 const { runChild } = require('../support/child');
 const { clientFor, redisFor } = require('../support/fixtures');
@@ -38,10 +37,7 @@ async function faultsOf(command, count = 400) {
 }
 
 describe('large values', { skip: process.platform !== 'linux' && 'not applicable without Linux' }, () => {
-  // glibc keeps free memory that lies below a block in use, with any allocator.
-  const skip = host().libc !== 'musl' && 'not applicable without musl';
-
-  it('leave no memory behind in a process that sends nothing after a burst', { skip }, async (t) => {
+  it('leave no memory behind in a process that sends nothing after a burst', async (t) => {
     const { client } = await clientWithPrompt(t);
     const before = process.memoryUsage.rss();
     await Promise.all(Array.from({ length: 500 }, () => client.get('prompt')));

@@ -1,8 +1,8 @@
 //! The addon's allocator on Linux: `malloc`, with large blocks reused for a few seconds.
 //!
 //! musl returns a large block to the kernel as soon as it is freed, and glibc as soon as a few of them are, so large
-//! requests and replies would cause a page fault for every 4 kB. Only Rust's allocations come here; those of Node.js and
-//! of other addons are not affected.
+//! requests and replies would cause a page fault for every 4 kB. Only Rust's allocations come here, and not those of
+//! Node.js or of other addons.
 //!
 //! The allocator keeps a limited amount of freed blocks of 16 kB to 8 MB for reuse. Every two seconds, a task frees
 //! those that were not needed.
@@ -50,6 +50,8 @@ const MADV_DONTNEED: c_int = 4;
 unsafe extern "C" {
     safe fn getpagesize() -> c_int;
     fn madvise(start: *mut c_void, bytes: usize, advice: c_int) -> c_int;
+    #[cfg(target_env = "gnu")]
+    safe fn malloc_trim(padding: usize) -> c_int;
 }
 
 #[cfg_attr(all(target_os = "linux", not(sanitized)), global_allocator)]
@@ -58,10 +60,24 @@ static ALLOCATOR: Allocator = Allocator::new();
 /// Frees unused blocks for as long as the process runs. This needs a timer, because an idle process
 /// does not call the allocator.
 pub(super) async fn release_periodically() {
+    let mut was_in_burst = false;
     loop {
         tokio::time::sleep(RELEASE_INTERVAL).await;
         ALLOCATOR.release_unused();
+
+        let is_in_burst = std::mem::take(&mut ALLOCATOR.kept().has_overflowed);
+        if was_in_burst && !is_in_burst {
+            trim_heap();
+        }
+        was_in_burst = is_in_burst;
     }
+}
+
+/// Returns the blocks that were not kept to the kernel. glibc would hold those that lie below a block in use. Other
+/// threads wait for `malloc` meanwhile, so this is done only once after a burst.
+fn trim_heap() {
+    #[cfg(target_env = "gnu")]
+    malloc_trim(0);
 }
 
 /// One of the block sizes, counted from the smallest.
@@ -151,6 +167,8 @@ unsafe impl Send for Stack {}
 struct Kept {
     stacks: [Stack; KEPT_CLASSES],
     bytes: usize,
+    /// Whether a limit has prevented keeping a block in this interval.
+    has_overflowed: bool,
 }
 
 impl Kept {
@@ -160,6 +178,7 @@ impl Kept {
     /// `block` must be a block of `class`, and must not be in use.
     unsafe fn push(&mut self, class: Class, block: *mut u8) -> bool {
         if class.0 >= KEPT_CLASSES || self.bytes + class.bytes() > MAX_KEPT_BYTES {
+            self.has_overflowed = true;
             return false;
         }
         let stack = &mut self.stacks[class.0];
@@ -199,7 +218,7 @@ struct Allocator(Mutex<Kept>);
 impl Allocator {
     const fn new() -> Self {
         let empty = Stack { top: null_mut(), count: 0, unused: 0 };
-        Self(Mutex::new(Kept { stacks: [empty; KEPT_CLASSES], bytes: 0 }))
+        Self(Mutex::new(Kept { stacks: [empty; KEPT_CLASSES], bytes: 0, has_overflowed: false }))
     }
 
     fn kept(&self) -> MutexGuard<'_, Kept> {
