@@ -15,6 +15,8 @@ const { clientFor, redisFor } = require('../support/fixtures');
 v8.setFlagsFromString('--expose-gc');
 const collectGarbage = vm.runInNewContext('gc');
 
+/** If a busy machine splits a burst, the second trim of glibc's heap comes a minute after the first. */
+const RELEASE_TIMEOUT_MS = 90_000;
 const PAGE_BYTES = 4096;
 const PROMPT = 'p'.repeat(200_000);
 
@@ -47,7 +49,7 @@ describe('large values', { skip: process.platform !== 'linux' && 'not applicable
       const megabytes = (process.memoryUsage.rss() - before) / 1e6;
       return megabytes > 20 ? `${megabytes} MB more than before` : undefined;
     };
-    await pollUntilNo(growth, { timeout: 60_000, what: 'the memory was not released' });
+    await pollUntilNo(growth, { timeout: RELEASE_TIMEOUT_MS, what: 'the memory was not released' });
   });
 
   it('do not need new pages for each request or reply', async (t) => {
@@ -87,7 +89,7 @@ describe('large values', { skip: process.platform !== 'linux' && 'not applicable
     const { code, stderr } = await runChild(
       script,
       { host, port },
-      { flags: ['--expose-gc'], limit: 30_000 }
+      { flags: ['--expose-gc'], limit: RELEASE_TIMEOUT_MS }
     );
     assert.equal(code, 0, stderr);
   });

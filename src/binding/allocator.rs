@@ -5,7 +5,7 @@
 //! Node.js or of other addons.
 //!
 //! The allocator keeps a limited amount of freed blocks of 16 kB to 8 MB for reuse. Every two seconds, a task frees
-//! those that were not needed.
+//! those that were not needed. After a burst that exceeded the limit, it also trims glibc's heap.
 
 #![allow(unsafe_code, reason = "an allocator deals in raw memory")]
 
@@ -13,7 +13,7 @@ use std::alloc::{GlobalAlloc, Layout, System};
 use std::ffi::{c_int, c_void};
 use std::ptr::null_mut;
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Whether the addon uses this allocator. A sanitizer would not notice the use of a block that is only kept.
 pub(super) const IS_USED: bool = cfg!(all(target_os = "linux", not(sanitized)));
@@ -43,6 +43,8 @@ const KEPT_CLASSES: usize =
 const MAX_KEPT_BYTES: usize = if cfg!(target_env = "musl") { 64 << 20 } else { 32 << 20 };
 /// A block that was not needed for a whole interval is freed.
 const RELEASE_INTERVAL: Duration = Duration::from_secs(2);
+/// The shortest time between two trims of the heap.
+const TRIM_INTERVAL: Duration = Duration::from_mins(1);
 
 const MADV_DONTNEED: c_int = 4;
 
@@ -60,21 +62,26 @@ static ALLOCATOR: Allocator = Allocator::new();
 /// Frees unused blocks for as long as the process runs. This needs a timer, because an idle process
 /// does not call the allocator.
 pub(super) async fn release_periodically() {
-    let mut was_in_burst = false;
+    let mut needs_trim = false;
+    let mut next_trim = Instant::now();
     loop {
         tokio::time::sleep(RELEASE_INTERVAL).await;
         ALLOCATOR.release_unused();
 
         let is_in_burst = std::mem::take(&mut ALLOCATOR.kept().has_overflowed);
-        if was_in_burst && !is_in_burst {
+        if is_in_burst {
+            needs_trim = true;
+        } else if needs_trim && Instant::now() >= next_trim {
             trim_heap();
+            needs_trim = false;
+            next_trim = Instant::now() + TRIM_INTERVAL;
         }
-        was_in_burst = is_in_burst;
     }
 }
 
-/// Returns the blocks that were not kept to the kernel. glibc would hold those that lie below a block in use. Other
-/// threads wait for `malloc` meanwhile, so this is done only once after a burst.
+/// Returns all free pages of the process to the kernel. glibc would hold the blocks of a burst if they lie below a block
+/// in use. Meanwhile, the runtime waits, and so does each thread that calls `malloc`. Returning each block when it is
+/// freed would avoid that wait, but makes large replies a quarter slower.
 fn trim_heap() {
     #[cfg(target_env = "gnu")]
     malloc_trim(0);
@@ -167,7 +174,7 @@ unsafe impl Send for Stack {}
 struct Kept {
     stacks: [Stack; KEPT_CLASSES],
     bytes: usize,
-    /// Whether a limit has prevented keeping a block in this interval.
+    /// Whether `MAX_KEPT_BYTES` has prevented keeping a block in this interval.
     has_overflowed: bool,
 }
 
@@ -177,11 +184,11 @@ impl Kept {
     /// # Safety
     /// `block` must be a block of `class`, and must not be in use.
     unsafe fn push(&mut self, class: Class, block: *mut u8) -> bool {
-        if class.0 >= KEPT_CLASSES || self.bytes + class.bytes() > MAX_KEPT_BYTES {
+        let Some(stack) = self.stacks.get_mut(class.0) else { return false };
+        if self.bytes + class.bytes() > MAX_KEPT_BYTES {
             self.has_overflowed = true;
             return false;
         }
-        let stack = &mut self.stacks[class.0];
         // SAFETY: the block is ours now, and is larger than an address.
         unsafe { block.cast::<*mut u8>().write_unaligned(stack.top) };
         stack.top = block;
