@@ -1,7 +1,9 @@
-// test: quick
+// test: quick alone
 'use strict';
 
 // The main job on production settings: the files of docs/operations/ with TLS and ACL users, and a realistic chain.
+// It runs alone, because the leader promotes a replica about 100 ms after the client has begun to hold its writes. If a
+// node gets no CPU for that long, the client reports writes as possibly lost.
 
 const assert = require('node:assert/strict');
 const { it } = require('node:test');

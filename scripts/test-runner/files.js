@@ -26,7 +26,7 @@ function testFilesIn(place) {
 
 /** What a file may declare. Without a word, it is part of `--only client`, and not of `--quick`. */
 const WORDS = [
-  // It runs while no other file does, because it measures time or memory, or uses all processors.
+  // It runs while no other file does, because it measures time or memory, fails if a server stalls, or uses all processors.
   'alone',
   // It is part of `--only cli`: the command-line tool, the release scripts, packages, pages and third-party programs.
   'cli',
