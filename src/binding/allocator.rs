@@ -62,20 +62,34 @@ static ALLOCATOR: Allocator = Allocator::new();
 /// Frees unused blocks for as long as the process runs. This needs a timer, because an idle process
 /// does not call the allocator.
 pub(super) async fn release_periodically() {
-    let mut needs_trim = false;
-    let mut next_trim = Instant::now();
+    let mut trims = TrimSchedule::default();
     loop {
         tokio::time::sleep(RELEASE_INTERVAL).await;
         ALLOCATOR.release_unused();
 
         let is_in_burst = std::mem::take(&mut ALLOCATOR.kept().has_overflowed);
-        if is_in_burst {
-            needs_trim = true;
-        } else if needs_trim && Instant::now() >= next_trim {
+        if trims.take_due(is_in_burst, Instant::now()) {
             trim_heap();
-            needs_trim = false;
-            next_trim = Instant::now() + TRIM_INTERVAL;
         }
+    }
+}
+
+/// A trim is due once a burst is over, but no sooner than `TRIM_INTERVAL` after the last one.
+#[derive(Default)]
+struct TrimSchedule {
+    is_needed: bool,
+    last: Option<Instant>,
+}
+
+impl TrimSchedule {
+    fn take_due(&mut self, is_in_burst: bool, now: Instant) -> bool {
+        self.is_needed |= is_in_burst;
+        let is_too_soon = self.last.is_some_and(|last| now < last + TRIM_INTERVAL);
+        let is_due = self.is_needed && !is_in_burst && !is_too_soon;
+        if is_due {
+            *self = Self { is_needed: false, last: Some(now) };
+        }
+        is_due
     }
 }
 
@@ -420,9 +434,22 @@ mod tests {
         let allocator = Allocator::new();
         drop(blocks(&allocator, 1, MAX_KEPT_BLOCK_BYTES + 1));
         assert_eq!(allocator.kept().bytes, 0);
+        assert!(!allocator.kept().has_overflowed);
         drop(blocks(&allocator, MAX_KEPT_BYTES / MAX_KEPT_BLOCK_BYTES + 2, MAX_KEPT_BLOCK_BYTES));
         assert_eq!(allocator.kept().bytes, MAX_KEPT_BYTES);
+        assert!(allocator.kept().has_overflowed);
         assert_releases_everything(&allocator);
+    }
+
+    #[test]
+    fn the_heap_is_trimmed_after_each_burst_but_at_most_once_a_minute() {
+        let start = Instant::now();
+        let mut trims = TrimSchedule::default();
+        let bursts = [10, 11, 20, 30, 200];
+        let is_due = |second: &u64| {
+            trims.take_due(bursts.contains(second), start + Duration::from_secs(*second))
+        };
+        assert_eq!((0..400).filter(is_due).collect::<Vec<_>>(), [12, 72, 201]);
     }
 
     #[test]
