@@ -29,7 +29,8 @@ const COMMITS = [
   '91bb2000e0f615546d8e632d95b2f5c07840154e', // 0.8.105
   '71e6c5f8110b4ca6cd728a4b7eeb493ee18d4f99', // 0.8.106
   '2c9f5bc233e3a9349e3eb62dc34ce9a17b4ff6b6', // 0.8.107
-  'cbff7bf6354bb65439e82417b2c276c4feb0adb5' // 0.8.108
+  'cbff7bf6354bb65439e82417b2c276c4feb0adb5', // 0.8.108
+  'b789af5c183316f964179a5e0787096e9e4724f2' // 0.8.109
 ];
 
 /** Takes the place of a commit, for the code in this folder. It needs no history. */
