@@ -59,7 +59,8 @@ describe('docs/doctor.md', () => {
       .readdirSync(path.join(ROOT, 'cli/checks'), { recursive: true })
       .filter((name) => name.endsWith('.js'))
       .map((name) => read('cli/checks', name)),
-    read('cli/doctor/failover-findings.js')
+    read('cli/doctor/failover-findings.js'),
+    read('cli/doctor/drill/findings.js')
   ];
   const source = sources.join('\n');
   const ids = all(source, /\b(?:ok|advisory|warning|appFailure|failoverFailure)\)?\(\s*'([a-z0-9-]+)'/g);

@@ -20,14 +20,20 @@ const CHECKS = path.join(__dirname, '../../cli/checks');
 /** The findings that need Sentinels, their proxy or a migration to them, besides those of the topic `sentinels`. */
 const NEED_SENTINELS = `
   apps-user candidates cannot-rejoin client-via-proxy commands-renamed down-after-long down-after-short even-sentinels
-  failover-failed failover-host-names failover-one-host failover-unchecked failover-unfinished failover-unknown majority
+  failover-host-names failover-one-host failover-unchecked failover-unfinished failover-unknown majority
   min-replicas min-replicas-not-met min-replicas-tight min-replicas-unset move-unfinished no-candidate no-majority
-  no-persistence node-listed-twice old-redis-down outage parting-denied promoted-lacks-data promoted-rejects-writes
+  no-persistence node-listed-twice old-redis-down parting-denied promoted-lacks-data promoted-rejects-writes
   promotion-impossible proxy proxy-connections proxy-unusable quick-restart quorum-check quorum-of-one quorum-too-large
   replica-foreign replica-lags replica-lost replica-refuses-credentials replica-unreachable sentinel-denied
   sentinel-denies sentinel-no-password sentinel-polled sentinels-share-a-host subscribed sync-delay tls-client-auth
-  too-few-sentinels unexpected-role versions-differ votes-denied wait-replicas-tight writes-failed writes-held
-  writes-kept writes-lost writes-not-held writes-repeated`
+  too-few-sentinels unexpected-role versions-differ votes-denied wait-replicas-tight writes-held writes-not-held`
+  .trim()
+  .split(/\s+/);
+
+/** The findings of a drill, which the tests of drills cover. */
+const NEED_DRILL = `
+  failover-failed outage primary-changed reads-failed writes-failed writes-in-flight writes-kept writes-lost
+  writes-repeated writes-unchecked`
   .trim()
   .split(/\s+/);
 
@@ -131,7 +137,7 @@ describe('doctor-managed-cases.js', () => {
   it('has a case for each finding that a single Redis can get', () => {
     const seen = new Set(findings().map(({ id }) => id));
     const unseen = Object.keys(FINDINGS).filter((id) => !seen.has(id) && FINDINGS[id].topic !== 'sentinels');
-    assert.deepEqual(unseen.sort(), NEED_SENTINELS);
+    assert.deepEqual(unseen.sort(), [...NEED_SENTINELS, ...NEED_DRILL].sort());
   });
 
   it('has a case for each passage of the checks that names such a command or file', () => {

@@ -83,6 +83,10 @@ const MANAGED_CASES = {
   'an app with hidden variables': app({
     blindSpots: [{ text: 'it uses dotenv', advice: 'Load that file.' }]
   }),
+  'an app on the old primary': app({ formerAddress: '10.0.0.9:6379' }),
+  'ElastiCache without a socket timeout': configuration({
+    node: { host: 'master.calls.abc123.use1.cache.amazonaws.com', port: 6379 }
+  }),
   'a drachtio without its blacklist': drachtio({
     route: 'direct',
     blacklistProblem: 'NOAUTH',

@@ -52,6 +52,26 @@ function checkRejections({ app }) {
  * @param {Facts} facts
  * @returns {Finding[]}
  */
+function checkFormerAddress({ app, configuration: { node, socketTimeout } }) {
+  if (!app?.formerAddress) return [];
+  const needsNoTimeout = socketTimeout || app.library?.state === 'original';
+  const prevention = needsNoTimeout
+    ? ''
+    : ' To let it leave a hung primary by itself, set JAMBONES_REDIS_SOCKET_TIMEOUT=5000.';
+  return [
+    warning(
+      'app-stayed-behind',
+      `the app is still connected to ${app.formerAddress}, an address to which ${node?.host} no longer leads`,
+      'After a failover, that is the old primary. If it has become a replica, the app moves with its next write. ' +
+        `If it hangs or still accepts writes, restart the app.${prevention} See ${DOCS}/doctor.md#examine-a-running-app`
+    )
+  ];
+}
+
+/**
+ * @param {Facts} facts
+ * @returns {Finding[]}
+ */
 const checkFileSizes = ({ oversizedFiles = [] }) =>
   oversizedFiles.map((file) =>
     advisory('file-too-large', `${oversizedText(file)}, so doctor has not read it`, OVERSIZED_ADVICE)
@@ -90,4 +110,11 @@ function withBlindSpots({ app }, findings) {
   ];
 }
 
-module.exports = { checkFileAccess, checkFileSizes, checkPm2, checkRejections, withBlindSpots };
+module.exports = {
+  checkFileAccess,
+  checkFileSizes,
+  checkFormerAddress,
+  checkPm2,
+  checkRejections,
+  withBlindSpots
+};

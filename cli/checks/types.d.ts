@@ -44,7 +44,7 @@ export interface PlannedFailover {
 }
 
 /** What happened to the test writes during a planned failover. */
-export interface FailoverFacts {
+export interface FailoverFacts extends WriteFigures {
   /** The reason why the failover did not happen. */
   problem?: string;
   from?: string;
@@ -61,15 +61,59 @@ export interface FailoverFacts {
   /** The `min-replicas-to-write` of the old master. */
   minReplicas?: number;
   moments: { step: string; at: number; by: string }[];
+}
+
+/** The figures that depend on the final contents of the test list are null if doctor could not read it. */
+export interface WriteFigures {
   written: number;
   acknowledged: number;
   /** Writes that were acknowledged but are missing on the new master. */
-  lost: number;
-  repeated: number;
+  lost: number | null;
+  repeated: number | null;
   /** Writes that were rejected but are present on the new master. */
-  uncertain: number;
+  uncertain: number | null;
   /** The number of rejected writes for each error code. */
   failed: Record<string, number>;
-  /** Longest time between two acknowledgements. */
+  /** Writes that were still waiting at the end. */
+  unanswered: number;
+  /** Longest time between two acknowledgements, or between the last one and the end. */
   outage: number;
+  reads: number;
+  failedReads: Record<string, number>;
+  /** The longest wait of a read. */
+  readWait: number;
+}
+
+export type DrillStep = 'refused' | 'closed' | 'silent' | 'cut-off' | 'failing' | 'reached' | 'resumed';
+
+/** What happened to the test writes while doctor waited for a failover without Sentinels. */
+export interface DrillFacts extends WriteFigures {
+  way: 'external';
+  /** The configured address. */
+  from: string;
+  /** The same address, if the client has reached another server there. */
+  to?: string;
+  early: false;
+  moments: { step: DrillStep; at: number; by: string }[];
+  endedBy: 'failover' | 'signal' | 'time-limit';
+  hasRunId: boolean;
+  /** The longest time for which the connection got no reply. */
+  silence: number;
+  /** A new connection has reached another server, but the client has not. */
+  stayedBehind?: boolean;
+  /** Why the list could not be read at the end. */
+  unchecked?: string;
+  /** Even the first write is missing. */
+  lostAll?: boolean;
+}
+
+/** Adds what the reader of a bug report needs to know. */
+export interface DrillReport extends DrillFacts {
+  problem?: string;
+  /** The version of this package. */
+  client: string;
+  /** The name and version of the first server. */
+  server?: string;
+  tls: boolean;
+  socketTimeout?: number;
 }

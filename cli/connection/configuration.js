@@ -144,6 +144,7 @@ function readConfiguration(given) {
     sentinels: options?.sentinels ?? [],
     masterName: options?.name,
     waitReplicas: options?.waitReplicas,
+    socketTimeout: Number(options?.socketTimeout) || undefined,
     node: mode === 'standalone' && options ? { host: options.host, port: options.port } : undefined,
     tls: Boolean(readFlag(env, 'ENABLE_JAMBONES_REDIS_TLS')),
     sentinelTls: Boolean(options?.sentinelTLS),

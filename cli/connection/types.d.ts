@@ -64,6 +64,7 @@ export interface ConfigurationFacts {
   sentinels: Address[];
   masterName?: string;
   waitReplicas?: number;
+  socketTimeout?: number;
   node?: Address;
   /** Whether `node` is the proxy for clients without Sentinel support. */
   isProxy?: boolean;

@@ -7,28 +7,40 @@ const { rounded } = require('../checks/connection-errors');
 
 /** @typedef {import('../checks/types').Finding} Finding */
 /** @typedef {import('../checks/types').FailoverFacts} FailoverFacts */
+/** @typedef {import('../checks/types').WriteFigures} WriteFigures */
 
 /** SIP retransmits a request after half a second, so a shorter pause goes unnoticed. */
 const NOTICEABLE_PAUSE_MS = 500;
 
+const LOSS_ADVICE =
+  'Redis acknowledges writes before it replicates them. ' +
+  'min-replicas-to-write limits the loss, and the option waitReplicas prevents it.';
+const CODES_ADVICE = `See ${DOCS}/troubleshooting.md for these codes.`;
+
+/** @param {Record<string, number>} failed */
+const listOf = (failed) =>
+  Object.entries(failed)
+    .map(([code, count]) => `${count} ${code}`)
+    .join(', ');
+
 /**
- * @param {FailoverFacts} facts
+ * @param {WriteFigures} facts
+ * @param {string} lossAdvice
  * @returns {Finding[]}
  */
-function checkWrites({ written, acknowledged, lost, repeated, uncertain, failed }) {
+function checkWrites({ written, acknowledged, lost, repeated, uncertain, failed }, lossAdvice) {
   const findings = [];
-  if (lost > 0) {
+  if (lost) {
     findings.push(
       warning(
         'writes-lost',
         `${lost} of ${acknowledged} acknowledged writes are missing on the new master`,
-        'Redis acknowledges writes before it replicates them. ' +
-          'min-replicas-to-write limits the loss, and the option waitReplicas prevents it.'
+        lossAdvice
       )
     );
   }
 
-  if (repeated > 0) {
+  if (repeated) {
     findings.push(
       appFailure(
         'writes-repeated',
@@ -38,21 +50,31 @@ function checkWrites({ written, acknowledged, lost, repeated, uncertain, failed 
     );
   }
 
-  const others = Object.entries(failed).map(([code, count]) => `${count} ${code}`);
-  if (others.length > 0) {
+  const rejected = listOf(failed);
+  if (rejected) {
+    const executed = uncertain === null ? '' : ` (${uncertain} of them were executed anyway)`;
     findings.push(
       warning(
         'writes-failed',
-        `some of the ${written} writes were rejected: ${others.join(', ')} ` +
-          `(${uncertain} of them were executed anyway)`,
-        `See ${DOCS}/troubleshooting.md for these codes.`
+        `some of the ${written} writes were rejected: ${rejected}${executed}`,
+        CODES_ADVICE
       )
     );
   }
 
-  if (findings.length === 0)
+  if (findings.length === 0 && lost !== null)
     findings.push(ok('writes-kept', `none of ${written} writes was lost, duplicated or rejected`));
   return findings;
+}
+
+/**
+ * @param {WriteFigures} facts
+ * @returns {Finding[]}
+ */
+function checkReads({ reads, failedReads }) {
+  const rejected = listOf(failedReads);
+  if (!rejected) return [];
+  return [warning('reads-failed', `some of the ${reads} reads were rejected: ${rejected}`, CODES_ADVICE)];
 }
 
 /**
@@ -77,7 +99,7 @@ function checkMode({ way, waited, loss, lost }) {
   }
 
   const lasted = waited === undefined ? '' : ` for ${(waited / 1000).toFixed(1)} s`;
-  const result = lost > 0 ? '' : ', so no client lost one';
+  const result = lost ? '' : ', so no client lost one';
   return ok(
     'writes-held',
     `writes were paused on the old master${lasted}${result}. ` +
@@ -102,7 +124,7 @@ function outageAdvice({ early, minReplicas }) {
  * @returns {Finding[]}
  */
 function checkPlannedFailover(facts) {
-  const { problem, from, to, outage, notes = [] } = facts;
+  const { problem, from, to, outage, readWait, notes = [] } = facts;
   if (problem)
     return [
       failoverFailure(
@@ -114,12 +136,13 @@ function checkPlannedFailover(facts) {
 
   const text =
     `the master changed from ${from} to ${to}; ` +
-    `the longest pause between two acknowledged writes was ${rounded(outage)} ms`;
+    `the longest pause between two acknowledged writes was ${rounded(outage)} ms, ` +
+    `and reads waited up to ${rounded(readWait)} ms`;
   const pause =
     outage > NOTICEABLE_PAUSE_MS ? warning('outage', text, outageAdvice(facts)) : ok('outage', text);
 
   const unfinished = notes.map((note) => warning('failover-unfinished', 'a manual step remains', note));
-  return [pause, ...checkWrites(facts), checkMode(facts), ...unfinished];
+  return [pause, ...checkWrites(facts, LOSS_ADVICE), ...checkReads(facts), checkMode(facts), ...unfinished];
 }
 
-module.exports = { checkPlannedFailover };
+module.exports = { NOTICEABLE_PAUSE_MS, checkPlannedFailover, checkReads, checkWrites };

@@ -17,7 +17,8 @@ const { confirmed } = require('../terminal/ask');
 const { coloursFor } = require('../terminal/colours');
 const { say, sayJson, write } = require('../terminal/say');
 const { deferSignals } = require('../terminal/signals');
-const { whileWriting } = require('./test-writer');
+const { runDrill } = require('./drill');
+const { TestWriter } = require('./test-writer');
 const { exitCode } = require('../checks');
 const { checkPlannedFailover } = require('./failover-findings');
 const { linesOf } = require('./report');
@@ -29,6 +30,7 @@ const { worstFirst } = require('../checks/order');
 /** @typedef {import('../checks/types').FailoverFacts} FailoverFacts */
 /** @typedef {(signal: AbortSignal) => Promise<import('../failover/run').Outcome>} Change */
 
+const WRITE_INTERVAL_MS = 5;
 /** How long the test writer runs before and after the failover. */
 const STEADY_WRITING_MS = 500;
 /** How long to wait for the client's `failover` event. */
@@ -72,16 +74,15 @@ async function measure(facts, options, change) {
     await client.connect();
     const { signal } = deferSignals();
     const { minReplicas } = facts.nodes.find(({ role }) => role === 'master') ?? {};
-    const measured = await whileWriting(client, async () => {
-      const observed = await observe(client, change, signal);
-      const { problem, to, notes = [] } = observed;
-      summary = [
-        problem ? `No new master was confirmed: ${problem}` : `${to} has become the master.`,
-        ...notes
-      ];
-      return observed;
-    });
-    return { minReplicas, ...measured };
+    const writer = new TestWriter(client);
+    await writer.start(WRITE_INTERVAL_MS);
+    const observed = await observe(client, change, signal).finally(() => writer.stop());
+    const { problem, to, notes = [] } = observed;
+    summary = [
+      problem ? `No new master was confirmed: ${problem}` : `${to} has become the master.`,
+      ...notes
+    ];
+    return { minReplicas, ...observed, ...writer.summarize(await writer.takeItems(client)) };
   } catch (error) {
     const { message } = /** @type {Error} */ (error);
     throw new CommandLineError(
@@ -99,7 +100,7 @@ async function measure(facts, options, change) {
 
 /**
  * @param {import('../checks/types').Finding[]} findings
- * @param {{json?: boolean, failover?: FailoverFacts}} more
+ * @param {{json?: boolean, failover?: FailoverFacts | import('../checks/types').DrillReport}} more
  */
 function show(findings, { json, failover }) {
   const causes = findings.filter(({ consequence }) => !consequence);
@@ -124,6 +125,12 @@ async function run({ facts, options, findings: before }, { yes, json }) {
     const reported = before.filter(({ level }) => level !== 'ok');
     show(json ? reported : worstFirst(reported), { json });
     throw new CommandLineError('No failover was started. Fix the problems above first.');
+  }
+
+  if (options && !options.sentinels) {
+    const { findings, failover } = await runDrill({ facts, options, findings: before }, { json });
+    show(findings, { json, failover });
+    return exitCode(findings);
   }
 
   const request = { allowPlain: true };

@@ -326,6 +326,8 @@ export interface Facts {
   app?: {
     pid: number;
     blindSpots: BlindSpot[];
+    /** The app's connection has the configured port, but an IP address that the configured name does not have now. */
+    formerAddress?: string;
     library?: AppLibrary;
     endsOnRejection?: boolean;
     pm2CatchesRejections?: boolean;

@@ -63,7 +63,7 @@ async function describeApp(app, facts, options) {
     const described = { ...(await compareWithApp(app, facts, options)), ...(await effectOfRejection(app)) };
     if (!app.hasEnded()) return described;
   }
-  if (app.lastFacts) return { ...app.lastFacts, blindSpots: [] };
+  if (app.lastFacts) return { ...app.lastFacts, blindSpots: [], formerAddress: undefined };
 
   const advice = "Check the app's log, and run doctor with the app's new process id.";
   return { pid: Number(app.pid), blindSpots: [{ text: `process ${app.pid} has ended`, advice }] };

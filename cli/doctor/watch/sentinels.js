@@ -34,7 +34,7 @@ async function masterState(client, name) {
  * Prints each change in what a Sentinel reports, which shows the phases of a failover.
  * @param {string} address
  * @param {AppOptions} options of the app
- * @param {import('./screen').Screen} screen
+ * @param {import('../../terminal/screen').Screen} screen
  * @returns {() => void} a function that stops watching
  */
 function watchSentinel(address, options, screen) {

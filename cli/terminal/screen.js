@@ -1,11 +1,13 @@
 'use strict';
 
-const { escapeControlChars } = require('../../../lib/escape-control-chars');
+const { escapeControlChars } = require('../../lib/escape-control-chars');
 
 /** Prints a line for each event and, on a terminal, keeps a status line at the end. */
 class Screen {
-  constructor() {
-    this.live = Boolean(process.stdout.isTTY);
+  /** @param {NodeJS.WriteStream} [stream] */
+  constructor(stream = process.stdout) {
+    this.stream = stream;
+    this.live = Boolean(this.stream.isTTY);
     this.status = '';
     /** @type {Map<string, string>} */
     this.known = new Map();
@@ -14,7 +16,7 @@ class Screen {
   /** @param {string} text */
   event(text) {
     const clear = this.live ? '\r\u001b[K' : '';
-    process.stdout.write(`${clear}${new Date().toISOString()} ${escapeControlChars(text)}\n`);
+    this.stream.write(`${clear}${new Date().toISOString()} ${escapeControlChars(text)}\n`);
     this.show(this.status);
   }
 
@@ -31,12 +33,11 @@ class Screen {
   /** @param {string} status */
   show(status) {
     this.status = escapeControlChars(status);
-    if (this.live)
-      process.stdout.write(`\r\u001b[K${this.status.slice(0, (process.stdout.columns || 80) - 1)}`);
+    if (this.live) this.stream.write(`\r\u001b[K${this.status.slice(0, (this.stream.columns || 80) - 1)}`);
   }
 
   end() {
-    if (this.live) process.stdout.write('\n');
+    if (this.live) this.stream.write('\n');
   }
 }
 
