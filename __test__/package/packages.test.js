@@ -135,17 +135,25 @@ describe('the tarball of the main package', () => {
     client.disconnect();
   });
 
-  it('has the descriptions of the options only in its declarations', () => {
-    const { description } = require('../../lib/options/table').SUPPORTED.host;
-    const has = (name) => fs.readFileSync(path.join(unpacked, name), 'utf8').includes(description);
-    assert.deepEqual(['index.d.ts', 'lib/redis-native.js'].map(has), [true, false]);
+  it('has the source path of each module in the library', () => {
+    const library = fs.readFileSync(path.join(unpacked, 'lib/redis-native.js'), 'utf8');
+    const paths = Array.from(library.matchAll(/= __commonJS\(\{ "?([^":]+)/g), ([, name]) => name);
+    assert.ok(paths.includes('lib/client/redis.js'));
+    assert.deepEqual(
+      paths.filter((name) => !fs.existsSync(path.join(ROOT, name))),
+      []
+    );
   });
 
-  it('gives readable stack traces', () => {
+  it('gives a stack trace that points to a line with one statement', () => {
     const { Redis } = require(unpacked);
     assert.throws(
       () => new Redis({ sentinels: 5 }),
-      ({ stack }) => /at new Redis \(.*lib\/redis-native\.js:\d{3,}:\d{1,3}\)$/m.test(stack)
+      ({ stack }) => {
+        const [, file, number] = /at new Redis \((.*lib\/redis-native\.js):(\d+):\d+\)$/m.exec(stack);
+        assert.match(fs.readFileSync(file, 'utf8').split('\n')[number - 1], /^ +[^;]{1,110};$/);
+        return true;
+      }
     );
   });
 });

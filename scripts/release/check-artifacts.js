@@ -27,7 +27,7 @@ const BINARY_LIMIT = 4.5e6;
  * The package itself has `lib/` and `cli/` as bundled files, the types, and the templates of `setup`. The limit leaves
  * room for growth, but not for an addon or the unbundled sources.
  */
-const TARBALL_LIMIT = 380e3;
+const TARBALL_LIMIT = 420e3;
 
 /** Parts of every C library; no libssl, no libstdc++: those differ from system to system. */
 const NEEDED = {
