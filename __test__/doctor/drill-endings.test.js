@@ -64,7 +64,7 @@ describe('a drill without a failover', { concurrency: 3, timeout: 300_000 }, () 
 
   const OUTAGES = {
     'is down': [({ primary }) => primary.kill(), /Z the connection was closed/],
-    hangs: [({ primary }) => primary.pause(), /Z the server has been silent/],
+    hangs: [({ primary }) => primary.pause(), /Z the server is silent/],
     'is a replica': [switchOver, /Z the server refuses writes/]
   };
   for (const [title, [fault, line]] of Object.entries(OUTAGES)) {
@@ -77,7 +77,7 @@ describe('a drill without a failover', { concurrency: 3, timeout: 300_000 }, () 
 
       const report = await drill.interrupt();
       assert.deepEqual([report.lost, report.repeated, report.exitCode], [null, null, 2]);
-      assert.match(report.said('failover-failed'), /Redis was not working at the end/);
+      assert.match(report.said('failover-failed'), /Writes did not work at the end/);
       assert.match(report.said('writes-unchecked'), /expires/);
       assert.equal(report.said('writes-kept'), '');
       const [key] = await testKeysOn(service.replica);

@@ -94,7 +94,10 @@ describe('doctor --pid after the name has moved', {
     const app = await connectedApp(t);
     fs.writeFileSync(path.join(app.folder, '.env'), 'JAMBONES_REDIS_PASSWORD=other\n');
     app.move();
-    assert.match(await app.doctor(), /^doctor cannot tell(?!.*no longer leads).*\.env file sets/);
+    assert.match(
+      await app.doctor(),
+      /^doctor cannot tell(?!.*no longer leads).*\.env file sets.*may be the old primary/
+    );
   });
 
   it('gives no verdict if the variables have an address that cannot move', async (t) => {

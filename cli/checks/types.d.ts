@@ -96,6 +96,8 @@ export interface DrillFacts extends WriteFigures {
   early: false;
   moments: { step: DrillStep; at: number; by: string }[];
   endedBy: 'failover' | 'signal' | 'time-limit';
+  /** The last write was acknowledged, and no command still waited. */
+  isWorking: boolean;
   hasRunId: boolean;
   /** The longest time for which the connection got no reply. */
   silence: number;
@@ -115,5 +117,6 @@ export interface DrillReport extends DrillFacts {
   /** The name and version of the first server. */
   server?: string;
   tls: boolean;
+  retry?: string;
   socketTimeout?: number;
 }

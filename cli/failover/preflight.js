@@ -82,7 +82,7 @@ function blockingFindings(facts, findings) {
   if (configuration.mode === 'standalone') {
     return [
       'JAMBONES_REDIS_SENTINELS is not set, and without Sentinels there is no failover. ' +
-        'Run this with the environment of the apps.'
+        'Run this with the environment of the apps. To measure the failover of a managed service, run doctor --failover.'
     ];
   }
 

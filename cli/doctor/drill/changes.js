@@ -17,7 +17,7 @@ const UNREACHABLE = /no acknowledgement|timed out|unreachable|no route/i;
 const TEXTS = {
   refused: 'the server refuses writes',
   closed: 'the connection was closed',
-  silent: `the server has been silent for ${SILENCE_MS / 1000} s`,
+  silent: 'the server is silent',
   'cut-off': 'the server is cut off',
   failing: 'writes fail',
   reached: 'reached another server',
@@ -38,6 +38,7 @@ class Changes {
   /** The client's counters at the previous poll. */
   #counters = { answered: 0, refused: 0 };
   #answeredAt = performance.now();
+  #silenceMs;
   #client;
   #writer;
   #show;
@@ -45,9 +46,11 @@ class Changes {
   /**
    * @param {Client} client
    * @param {TestWriter} writer
-   * @param {{hasRunId: boolean, show: (text: string) => void}} context
+   * @param {{hasRunId: boolean, socketTimeout?: number, show: (text: string) => void}} context
    */
-  constructor(client, writer, { hasRunId, show }) {
+  constructor(client, writer, { hasRunId, socketTimeout, show }) {
+    // The silence must be noticed before the client leaves the server.
+    this.#silenceMs = Math.min(SILENCE_MS, (socketTimeout || Infinity) / 2);
     this.#client = client;
     this.#writer = writer;
     this.#show = show;
@@ -56,9 +59,6 @@ class Changes {
     const sign = hasRunId ? 'REDIS_WRITES_POSSIBLY_LOST' : 'REDIS_MASTER_MOVED';
     client.on('warning', ({ code }) => code === sign && this.noteOtherServer());
     client.on('lost', (reason) => this.#note(UNREACHABLE.test(reason) ? 'cut-off' : 'closed', reason));
-    client.on('ready', () => {
-      this.#answeredAt = performance.now();
-    });
   }
 
   get elapsedMs() {
@@ -69,6 +69,10 @@ class Changes {
     return this.#reachedAt !== undefined;
   }
 
+  get isSilent() {
+    return this.#current.has('silent');
+  }
+
   /** Whether another server has answered the writes for long enough. */
   get isOver() {
     const sentAt = this.#writer.lastSettled?.sentAt ?? 0;
@@ -76,23 +80,17 @@ class Changes {
   }
 
   noteOtherServer() {
+    // The old server's last refusals and its silence must not count for this one.
+    this.#pollCounters();
     this.#reachedAt = performance.now();
+    this.#answeredAt = this.#reachedAt;
     this.#current.clear();
-    // The old server's last refusals must not count for this one.
-    this.#counters = this.#client.health();
     this.#note('reached');
   }
 
   /** Looks for the changes that have no event. */
   poll() {
-    const now = performance.now();
-    const { answered, refused, inFlight, keepsWrites } = this.#client.health();
-    if (keepsWrites || refused > this.#counters.refused) this.#note('refused');
-    const isAwaited = inFlight > 0 && this.#client.status === 'ready';
-    if (!isAwaited || answered > this.#counters.answered) this.#answeredAt = now;
-    this.longestSilence = Math.max(this.longestSilence, now - this.#answeredAt);
-    if (now > this.#answeredAt + SILENCE_MS) this.#note('silent');
-    this.#counters = { answered, refused };
+    this.#pollCounters();
 
     const { sentAt = 0, code } = this.#writer.lastSettled ?? {};
     if (code && code !== 'ERR_REDIS_MAYBE_EXECUTED') this.#note('failing', code);
@@ -100,6 +98,17 @@ class Changes {
       this.#note('resumed');
       this.#current.clear();
     }
+  }
+
+  #pollCounters() {
+    const now = performance.now();
+    const { answered, refused, inFlight, keepsWrites } = this.#client.health();
+    if (keepsWrites || refused > this.#counters.refused) this.#note('refused');
+    const isAwaited = inFlight > 0 && this.#client.status === 'ready';
+    if (!isAwaited || answered > this.#counters.answered) this.#answeredAt = now;
+    this.longestSilence = Math.max(this.longestSilence, now - this.#answeredAt);
+    if (now > this.#answeredAt + this.#silenceMs) this.#note('silent');
+    this.#counters = { answered, refused };
   }
 
   /**

@@ -55,20 +55,20 @@ function problemOf({ to, stayedBehind, endedBy }) {
  * @param {DrillReport} facts
  * @returns {string}
  */
-function adviceWithoutMove({ stayedBehind, unanswered, hasRunId, socketTimeout }) {
-  if (stayedBehind && unanswered === 0)
+function adviceWithoutMove({ stayedBehind, isWorking, hasRunId, socketTimeout }) {
+  if (stayedBehind && isWorking)
     return (
       'The old primary still answers, and what the apps write to it is lost. Restart the apps now. ' +
       `See ${PAGE}#which-writes-can-be-lost`
     );
   if (stayedBehind) {
     const restart = 'The apps probably still wait for the old primary too, so restart them.';
-    return socketTimeout
-      ? `${restart} For JAMBONES_REDIS_SOCKET_TIMEOUT, the ACL must allow INFO and CLIENT ID.`
+    return socketTimeout || !hasRunId
+      ? `${restart} JAMBONES_REDIS_SOCKET_TIMEOUT works only if the server allows INFO and CLIENT ID.`
       : restart;
   }
-  if (unanswered > 0)
-    return "Redis was not working at the end, so the apps probably wait too. Check the failover in the service's console.";
+  if (!isWorking)
+    return "Writes did not work at the end, so the apps are probably affected too. Check the server in the service's console.";
   if (!hasRunId)
     return 'This server does not show its run id. If the service has finished a failover, the figures below describe it.';
   return (
@@ -82,7 +82,7 @@ function adviceWithoutMove({ stayedBehind, unanswered, hasRunId, socketTimeout }
  * @returns {Finding}
  */
 function checkMove(facts) {
-  const { problem, hasRunId, unanswered } = facts;
+  const { problem, hasRunId, isWorking } = facts;
   const behaviour = behaviourOf(facts);
   if (!problem) {
     const text = behaviour
@@ -92,7 +92,7 @@ function checkMove(facts) {
   }
 
   const text = behaviour ? `${problem}; the primary ${behaviour}` : problem;
-  const mayHaveWorked = !hasRunId && unanswered === 0;
+  const mayHaveWorked = !hasRunId && isWorking;
   return (mayHaveWorked ? warning : failoverFailure)('failover-failed', text, adviceWithoutMove(facts));
 }
 
@@ -133,11 +133,23 @@ function checkWaits(facts) {
 }
 
 /**
+ * The client retries a read as the helpers retry their writes. If even a read has failed in flight, so have they.
+ * @param {DrillReport} facts
+ * @returns {{inFlight: number, failed: Record<string, number>}} the failures that only the test writes have, and
+ *   those that jambonz has too
+ */
+function splitFailures({ failed, failedReads, retry }) {
+  if (retry === 'never' || failedReads.ERR_REDIS_MAYBE_EXECUTED) return { inFlight: 0, failed };
+  const { ERR_REDIS_MAYBE_EXECUTED: inFlight = 0, ...others } = failed;
+  return { inFlight, failed: others };
+}
+
+/**
  * @param {DrillReport} facts
  * @returns {Finding[]}
  */
 function checkTestWrites(facts) {
-  const { ERR_REDIS_MAYBE_EXECUTED: inFlight = 0, ...failed } = facts.failed;
+  const { inFlight, failed } = splitFailures(facts);
   const { written, unanswered, unchecked, lostAll } = facts;
   const cause = lostAll
     ? 'Even the first test write is missing, so the server has probably started empty or with old data.'

@@ -62,25 +62,26 @@ async function waitForEnd(changes, writer, { signal, limitMs, onProgress }) {
 }
 
 /**
- * Stops the writes, reads the list back, and deletes it on each server that still answers.
+ * Reads the list back, and deletes it on each server that still answers.
  * @param {AppOptions & Address} options of the app
- * @param {{client: Client, writer: TestWriter, changes: Changes, firstRunId?: string}} drill
+ * @param {{client: Client, writer: TestWriter, changes: Changes, firstRunId?: string, isWorking: boolean}} drill
  * @returns {Promise<import('./final-count').FinalCount & {stayedBehind?: boolean}>}
  */
-async function finish(options, { client, writer, changes, firstRunId }) {
-  const isAnswered = await writer.stop(TIMEOUT_MS);
-  if (isAnswered && changes.hasReachedOtherServer) return countOn(client, writer);
+async function finish(options, { client, writer, changes, firstRunId, isWorking }) {
+  if (isWorking && changes.hasReachedOtherServer) return countOn(client, writer);
 
   // Otherwise the waiting writes could create the list again.
-  if (!isAnswered) client.disconnect();
+  if (!isWorking) client.disconnect();
   const [count, ownRunId] = await Promise.all([
     countAtAddress(options, writer),
-    isAnswered ? runIdOf(client) : undefined
+    isWorking ? runIdOf(client) : undefined
   ]);
-  if (isAnswered) await ask(withDeadline(client), [], 'del', writer.key);
+  if (isWorking) await ask(withDeadline(client), [], 'del', writer.key);
+  if (changes.hasReachedOtherServer) return count;
 
-  const hasMoved = firstRunId !== undefined && count.runId !== undefined && count.runId !== firstRunId;
-  if (!hasMoved || changes.hasReachedOtherServer) return count;
+  if (firstRunId === undefined)
+    return { ...count, stayedBehind: !isWorking && changes.isSilent && count.items !== undefined };
+  if (count.runId === undefined || count.runId === firstRunId) return count;
   if (ownRunId !== count.runId) return { ...count, stayedBehind: true };
   // A proxy has changed the server, and has kept the connection.
   changes.noteOtherServer();
@@ -99,12 +100,18 @@ async function measure(options, context) {
   try {
     const firstRunId = await start(client, writer);
     const hasRunId = firstRunId !== undefined;
-    const changes = new Changes(client, writer, { hasRunId, show: context.onChange });
+    const changes = new Changes(client, writer, {
+      hasRunId,
+      socketTimeout: options.socketTimeout,
+      show: context.onChange
+    });
     context.onStart(hasRunId);
 
     const endedBy = await waitForEnd(changes, writer, context);
     context.onEnd();
-    const { items, unchecked, stayedBehind } = await finish(options, { client, writer, changes, firstRunId });
+    const isWorking = (await writer.stop(TIMEOUT_MS)) && !writer.lastSettled?.code;
+    const drill = { client, writer, changes, firstRunId, isWorking };
+    const { items, unchecked, stayedBehind } = await finish(options, drill);
 
     const address = toText(options);
     return {
@@ -114,6 +121,7 @@ async function measure(options, context) {
       early: false,
       moments: changes.steps.map((step) => ({ ...step, by: address })),
       endedBy,
+      isWorking,
       hasRunId,
       silence: changes.longestSilence,
       stayedBehind,
