@@ -14,6 +14,7 @@ const { startRegistry } = require('../consumers/registry');
 const { packageManager } = require('../consumers/tools');
 const { unlessLongRun } = require('../support/long-tests');
 const { inOneLine, runCommand } = require('../support/run-command');
+const { gitHostFor } = require('./git-host');
 
 const HELPERS = '@jambonz/realtimedb-helpers';
 const SPEECH = '@jambonz/speech-utils';
@@ -57,7 +58,7 @@ const MANAGERS = {
 };
 
 /** Installs and commits an app, and then publishes the newer packages. */
-async function installedApp(t, manager, { folder = '.', files = {}, flags = '' } = {}) {
+async function installedApp(t, manager, { folder = '.', files = {}, flags = '', env = {} } = {}) {
   // pnpm and yarn avoid packages that have just been published.
   const registry = await startRegistry(EARLIER, { published: '2020-01-01T00:00:00Z' });
   t.after(registry.stop);
@@ -68,13 +69,14 @@ async function installedApp(t, manager, { folder = '.', files = {}, flags = '' }
   const settings = [
     'nodeLinker: node-modules',
     'unsafeHttpWhitelist: ["127.0.0.1"]',
+    'approvedGitRepositories: ["**"]',
     `npmRegistryServer: "${registry.url}"`
   ];
   const all = {
     [`${folder}/package.json`]: `${JSON.stringify({ name: 'app', version: '1.0.0', dependencies: DEPENDENCIES }, null, 2)}\n`,
     [`${folder}/versions.js`]: VERSIONS,
     '.gitignore': 'node_modules\n.yarn\n',
-    '.npmrc': `registry=${registry.url}/\naudit=false\nfund=false\nupdate-notifier=false\n`,
+    '.npmrc': `registry=${registry.url}/\naudit=false\nfund=false\nupdate-notifier=false\nallow-git=all\n`,
     '.yarnrc': `registry "${registry.url}"\n`,
     '.yarnrc.yml': `${settings.join('\n')}\n`,
     ...files
@@ -92,7 +94,7 @@ async function installedApp(t, manager, { folder = '.', files = {}, flags = '' }
     };
     // A person runs these commands. In CI, pnpm and yarn would refuse to change the lock file.
     const asPerson = { CI: 'false', YARN_ENABLE_IMMUTABLE_INSTALLS: 'false', YARN_ENABLE_HARDENED_MODE: '0' };
-    return run(cwd, ['sh', '-ec', commands], { ...tools, ...places, ...asPerson, ...STORE });
+    return run(cwd, ['sh', '-ec', commands], { ...tools, ...places, ...asPerson, ...STORE, ...env });
   }
   const STORE = { XDG_DATA_HOME: temporaryFolder('undo-store-') };
   const commit = () =>
@@ -116,6 +118,22 @@ async function installedApp(t, manager, { folder = '.', files = {}, flags = '' }
     range: () => JSON.parse(fs.readFileSync(path.join(dir, 'package.json'))).dependencies[HELPERS],
     versions: async () => (await sh('node versions.js')).trim()
   };
+}
+
+/** Installs and swaps an app with its own copy of the helpers, whose branch then gets another commit. */
+async function swappedFork(t, manager, branch = '') {
+  const host = await gitHostFor(t);
+  const url = host.url + branch;
+  host.publish({ name: HELPERS, version: '0.8.21', description: 'locked', dependencies: NEEDS });
+  const manifest = { name: 'app', version: '1.0.0', dependencies: { ...DEPENDENCIES, [HELPERS]: url } };
+  const files = { './package.json': `${JSON.stringify(manifest, null, 2)}\n` };
+  const app = await installedApp(t, manager, { files, env: host.env });
+  host.publish({ name: HELPERS, version: '0.8.21', description: 'head', dependencies: NEEDS });
+
+  await app.swapAndInstall('--vendor', OURS[0]);
+  assert.doesNotMatch(await app.sh(`cat ${UNDO_FILE}`), /s3cret/);
+  const installed = () => app.sh(`node -p "require('${HELPERS}/package.json').description"`);
+  return { ...app, url, installed };
 }
 
 for (const [manager, { lock, frozen }] of Object.entries(MANAGERS)) {
@@ -184,6 +202,26 @@ for (const [manager, { lock, frozen }] of Object.entries(MANAGERS)) {
         for (const [name, text] of Object.entries(files)) assert.equal(await app.sh(`cat ${name}`), text);
         await app.sh(frozen);
       });
+
+    it('restores the locked commit of a private repository from git', async (t) => {
+      const app = await swappedFork(t, manager);
+      await app.commit();
+      await app.swapAndInstall('--undo');
+
+      assert.equal(await app.installed(), 'locked\n');
+      assert.equal(await app.sh('git add --all; git diff --cached HEAD~'), '');
+    });
+
+    it('restores the locked commit of a private branch without git', async (t) => {
+      const app = await swappedFork(t, manager, '#main');
+      app.remove('.git');
+      const { output, install } = await app.swap('--undo', '--spec', app.url);
+      assert.doesNotMatch(output, /s3cret/);
+      await install();
+
+      await app.sh(`rm -r node_modules; ${frozen}`);
+      assert.equal(await app.installed(), 'locked\n');
+    });
 
     it('installs the version that the user names', async (t) => {
       const app = await installedApp(t, manager);

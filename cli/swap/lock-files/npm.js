@@ -3,6 +3,7 @@
 // package-lock.json and npm-shrinkwrap.json. The entries are those of the section `packages`, by their location.
 
 const { posix } = require('node:path');
+const { commitIn } = require('../git-urls');
 const { HELPERS, OURS } = require('../names');
 
 /** @typedef {Record<string, any>} Packages */
@@ -65,7 +66,7 @@ function read(text, app) {
       if (found) needed.add(found);
     }
   const entries = Object.fromEntries([...needed].map((location) => [location, packages[location]]));
-  return { version: packages[own].version, entries };
+  return { version: packages[own].version, commit: commitIn(packages[own].resolved), entries };
 }
 
 /**

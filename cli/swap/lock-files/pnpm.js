@@ -3,6 +3,7 @@
 // pnpm-lock.yaml. The entries are the app's own lines for the helpers, and blocks of the sections `packages` and
 // `snapshots`. pnpm writes this file in one style, so its indentation shows its structure.
 
+const { commitIn } = require('../git-urls');
 const { HELPERS, OURS } = require('../names');
 
 /**
@@ -71,10 +72,14 @@ const nameOf = (text) => `pnpm ${/^lockfileVersion: '?(\d+)/m.exec(text)?.[1]}`;
 /** @type {import('.').Format['read']} */
 function read(text, app) {
   const own = [...importerOf(text, app).matchAll(OWN_LINES)];
-  const [version] = /^\d[^(_]*/.exec(own.at(-1)?.[1] ?? '') ?? [];
+  const [packages, snapshots] = SECTIONS.map((name) => blocksOf(sectionOf(text, name)));
+  const source = own.at(-1)?.[1] ?? '';
+  const commit = commitIn(source);
+  // For a git repository, only the package's block has the version.
+  const fromGit = commit && packages.find((it) => keyOf(it).startsWith(HELPERS) && it.includes(commit));
+  const [version] = (fromGit ? /(?<=^ {4}version: ).+/m.exec(fromGit) : /^\d[^(_]*/.exec(source)) ?? [];
   if (!version) return undefined;
 
-  const [packages, snapshots] = SECTIONS.map((name) => blocksOf(sectionOf(text, name)));
   // The loop also visits the keys that it adds.
   const needed = new Set(packages.map(keyOf).filter((key) => key.startsWith(HELPERS)));
   // Version 5 has a slash before the version.
@@ -93,7 +98,7 @@ function read(text, app) {
     packages: packages.filter(isNeeded),
     snapshots: snapshots.filter(isNeeded)
   };
-  return { version, entries };
+  return { version, commit, entries };
 }
 
 /** pnpm rejects a tarball that no override references any more. @param {string} text */

@@ -3,6 +3,7 @@
 // yarn.lock of yarn 1 and of later versions. An entry is a block of text, whose first line lists the requests that it
 // answers, such as `"debug@^4.1.0", "debug@^4.3.4":`.
 
+const { commitIn, isGitUrl } = require('../git-urls');
 const { HELPERS } = require('../names');
 
 /** @param {string} text @returns {string[]} the blocks and comments, each with the empty lines after it */
@@ -45,7 +46,10 @@ function read(text, _app, range) {
       const found = answerTo(blocks, `${name}@${wanted}`);
       if (found) needed.add(found);
     }
-  return { version, entries: [...needed].map((block) => block.trimEnd()) };
+  // yarn 1 writes the checksum of a tarball in the same form.
+  const isFromGit = requestsOf(String(own)).some((it) => isGitUrl(it.slice(`${HELPERS}@`.length)));
+  const commit = isFromGit ? commitIn(own) : undefined;
+  return { version, commit, entries: [...needed].map((block) => block.trimEnd()) };
 }
 
 /**
