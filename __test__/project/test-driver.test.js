@@ -178,6 +178,15 @@ describe('npm test', () => {
     assert.deepEqual(npmTest(TWO), [1, '1 passed, 1 failed, 0 skipped']);
   });
 
+  it('prints its total time, which includes that of the tests', () => {
+    const { stdout } = runDriver(`it('slow', () => new Promise((resolve) => setTimeout(resolve, 500)));`);
+    const summary = stdout.split('=== summary')[1];
+    const [ofTests, total] = [/^ok .+ \(([\d.]+) s\):/m, /^total time.*: ([\d.]+) s$/m].map((line) =>
+      Number(line.exec(summary)?.[1])
+    );
+    assert.ok(ofTests >= 0.5 && total >= ofTests, summary);
+  });
+
   it('names a failed test, its file and its error in the summary', () => {
     const { stdout } = runDriver(`it('bad', () => { throw new Error('first\\nsecond'); });`);
     assert.match(stdout.split('=== summary')[1], /one\.test\.js:1: bad: first second$/m);
