@@ -1,12 +1,12 @@
 'use strict';
 
-// The chaos test writes the README's table of results, and the page on failovers explains its columns.
+// The chaos test writes the README's tables of results, and the page on failovers explains its columns.
 
 const assert = require('node:assert/strict');
 const { it } = require('node:test');
 const { ORIGINAL, OWN } = require('../../bench/clients');
 const { TYPICAL, summary } = require('../../bench/sections/calls');
-const { readmeSection } = require('../chaos/report/page');
+const { headline, readmeSection } = require('../chaos/report/page');
 const { sectionOf, textOf } = require('../support/docs');
 
 const RESULTS = textOf('README.md').split('<!-- chaos:begin -->')[1].split('<!-- bench:begin -->')[0];
@@ -26,6 +26,26 @@ function sectionWith(duplicates) {
 it("the page on failovers explains each column of the README's results", () => {
   const explanation = sectionOf('docs/failover/README.md', 'Results by fault');
   for (const name of columnsOf(RESULTS)) assert.ok(explanation.includes(`\n| ${name} | The `), name);
+});
+
+/** @returns {object[]} the rows of the README's results, each as one run with the published figures */
+function publishedRows() {
+  const clients = ['native', 'ioredis', 'ioredis-failover'];
+  const lines = RESULTS.match(/^\|.+/gm).slice(2);
+  return ['kill', 'stop', 'planned'].flatMap((id) =>
+    clients.map((client) => {
+      const figures = lines.shift().replaceAll(',', '').split('|').slice(3);
+      const [wait, lostSeconds, rejected] = figures.map(Number.parseFloat);
+      const unsettled = Number(figures[0].includes('no reply'));
+      const outcome = { longestStall: wait * 1000, unsettled, lostSeconds, failed: { rejected } };
+      return { id, client, outcomes: [outcome] };
+    })
+  );
+}
+
+it("the table of the README's first screen has the figures of its results", () => {
+  const [, table] = /<!-- headline:begin -->(.+)<!-- headline:end -->/s.exec(textOf('README.md'));
+  assert.equal(table.trim(), headline(publishedRows()));
 });
 
 it("new results keep the README's three columns, and mention duplicates only if a run had any", () => {
