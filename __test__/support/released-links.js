@@ -7,7 +7,7 @@
 const anchors = (names) => names.toLowerCase().trim().split(/\s+/);
 
 const RELEASED_LINKS = {
-  'MIGRATION.md': ['if-the-app-has-newer-helpers', 'upgrade-jambonz'],
+  'MIGRATION.md': ['if-the-app-has-newer-helpers', 'undo-the-swap', 'upgrade-jambonz'],
   'docs/helpers.md': ['counters'],
   'docs/high-availability.md': ['clients-without-sentinel-support', 'the-way-back', 'what-you-need'],
   'docs/kubernetes.md': [],

@@ -20,7 +20,7 @@ const { version } = require('../../package.json');
 const HELPERS = '@jambonz/realtimedb-helpers';
 const ADDONS = { [host().abi]: path.join(ROOT, binaryName()) };
 const RELEASED = COMMITS.at(-1);
-const UPGRADE = commandsWith('MIGRATION.md', 'git checkout');
+const UPGRADE = commandsWith('docs/swap.md', 'git checkout');
 const [, NEW_TAG] = /^tag=(\S+)/.exec(UPGRADE);
 
 const GIT = {
@@ -45,7 +45,7 @@ async function prepare(t) {
   return { home, sh, tarball };
 }
 
-it('the commands of MIGRATION.md upgrade a swapped app to a new tag, keep the swap, and list the other commits', async (t) => {
+it('the commands of docs/swap.md upgrade a swapped app to a new tag, keep the swap, and list the other commits', async (t) => {
   const { home, sh, tarball } = await prepare(t);
   const [upstream, app] = ['upstream', 'app'].map((name) => path.join(home, name));
   const read = (file) => fs.readFileSync(path.join(app, file), 'utf8');
