@@ -7,6 +7,8 @@ const { after, before, describe, it } = require('node:test');
 const { startRedis } = require('../../scripts/servers/redis-server');
 const { toObject } = require('../../scripts/servers/resp-client');
 const { CALLS } = require('../support/cases/every-helper');
+const { redisFor } = require('../support/fixtures');
+const { ours } = require('../support/implementations');
 const { RecordingLogger } = require('../support/recording-logger');
 
 const LOGIN = { username: 'app', password: 'app' };
@@ -92,4 +94,13 @@ describe('an ACL user with the permissions that realtimedb-helpers needs', () =>
       'denied, and no harm'
     );
   });
+});
+
+it('createHash renews an expiry if the ACL denies both the records and EXISTS', async (t) => {
+  const server = await redisFor(t, { users: ['app on >secret ~hash +@all -exists'] });
+  await server.cli('HSET', 'hash', 'a', '1');
+  const app = ours({ host: server.host, port: server.port, username: 'app', password: 'secret' });
+  t.after(() => app.client.disconnect());
+  assert.equal(await app.createHash('hash', { b: 2 }, 100), false);
+  assert.ok((await server.cli('TTL', 'hash')) > 0);
 });
