@@ -5,7 +5,9 @@
 const assert = require('node:assert/strict');
 const { describe, it } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { checkConfiguration } = require('../../cli/checks/configuration');
 const { readConfiguration } = require('../../cli/connection/configuration');
+const { runDrill } = require('../../cli/doctor/drill');
 const { problemOf } = require('../../cli/doctor/drill/findings');
 const { measure } = require('../../cli/doctor/drill/measure');
 const { switchOver } = require('../../scripts/servers/replicated-pair');
@@ -85,6 +87,18 @@ describe('a drill without a failover', { concurrency: 3, timeout: 300_000 }, () 
     });
   }
 
+  it('leaves a key that expires if it is killed, even after the server has lost the list', async (t) => {
+    const server = await redisFor(t);
+    const drill = await startDrill(t, envOf(server));
+    await server.cli('FLUSHALL');
+    await moreWritesOn(server);
+    drill.child.kill('SIGKILL');
+
+    const [key, ...others] = await testKeysOn(server);
+    assert.deepEqual(others, []);
+    assert.ok((await server.cli('TTL', key)) > 20 * 60, 'the list outlasts the longest drill');
+  });
+
   it('shows and counts writes that fail', async (t) => {
     const server = await redisFor(t);
     const drill = await startDrill(t, envOf(server));
@@ -123,6 +137,15 @@ describe('a drill without a failover', { concurrency: 3, timeout: 300_000 }, () 
     };
     assert.match(await outputWith('wrong'), /WRONGPASS.*No failover was started/);
     assert.match(await outputWith('pw'), /The drill cannot start: .*NOPERM/);
+  });
+
+  it('does not start at the default address if no variable is set', async (t) => {
+    const { options } = readConfiguration(envOf(await redisFor(t)));
+    const facts = { configuration: readConfiguration({}).facts };
+    await assert.rejects(
+      runDrill({ facts, options, findings: checkConfiguration(facts) }, {}),
+      /no JAMBONES_REDIS_/
+    );
   });
 
   it('keeps one live line in a terminal, and reports at Ctrl-C', { skip: noTerminal }, async (t) => {
