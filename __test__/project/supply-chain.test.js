@@ -7,8 +7,12 @@ const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
 const { describe, it } = require('node:test');
+const { inflateSync } = require('node:zlib');
+const { binaryName } = require('../../lib/connection/native/find-native');
+const { builtProfile } = require('../../scripts/build');
 const { projectFiles } = require('../../scripts/common/project-files');
 const { ROOT } = require('../../scripts/common/root');
+const { temporaryFolder } = require('../../scripts/servers/child-registry');
 
 const read = (/** @type {string} */ file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
 const output = (program, ...args) =>
@@ -52,5 +56,30 @@ describe('the supply chain', () => {
       cwd: ROOT,
       stdio: 'pipe'
     });
+  });
+});
+
+describe('the addon', () => {
+  const notLinux = process.platform !== 'linux' && 'not applicable: not Linux';
+  it('lists the crates of THIRD_PARTY.md in the section that scanners read', { skip: notLinux }, () => {
+    const section = path.join(temporaryFolder('supply-chain-'), 'section');
+    output('objcopy', '--output-target=binary', '--only-section=.dep-v0', binaryName(), section);
+    const { packages } = JSON.parse(inflateSync(fs.readFileSync(section)));
+
+    const crates = packages
+      .filter(({ root }) => !root)
+      .map(({ name, version }) => `| ${name} | ${version} |`);
+    const rows = read('docs/THIRD_PARTY.md').match(/^\| \S+ \| \d\S+ \|/gm);
+    assert.deepEqual(crates.sort(), rows.sort());
+    assert.match(crates.join(), /\| rustls \|/);
+    assert.doesNotMatch(crates.join(), /proptest|loom|libfuzzer|napi-derive/);
+  });
+
+  const notRelease = builtProfile() !== 'release' && 'not applicable: not a release build';
+  it('names no folder of the build machine', { skip: notRelease }, () => {
+    const addon = fs.readFileSync(path.join(ROOT, binaryName()), 'latin1');
+    assert.ok(addon.includes('/crates/tokio-'));
+    for (const folder of ['/registry/src/', '/lib/rustlib/', `${ROOT}/src`, `${ROOT}/target`])
+      assert.ok(!addon.includes(folder), folder);
   });
 });

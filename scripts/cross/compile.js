@@ -3,6 +3,8 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { LIBRARY } = require('../build/cargo');
+const { crateListArguments } = require('../build/crate-list');
+const { fixedPathFlags, withRustFlags } = require('../build/rust-flags');
 const { ROOT } = require('../common/root');
 const { run } = require('../common/run');
 const { GLIBC_FLOOR } = require('../release/check-artifacts');
@@ -16,25 +18,10 @@ const TARGET = path.join(ROOT, 'target', 'cross');
  * Neither Debian nor rustup's musl target makes a library that loads into a musl process without this: the
  * target links statically unless told otherwise.
  */
-const MUSL_FLAGS = '-C target-feature=-crt-static -C link-self-contained=no';
+const MUSL_FLAGS = ['-Ctarget-feature=-crt-static', '-Clink-self-contained=no'];
 
-/**
- * @param {Platform} platform
- * @param {import('./toolchain').Rust} rust
- * @returns {NodeJS.ProcessEnv}
- */
-function settings({ libc, triple }, rust) {
-  if (libc !== 'musl') return {};
-  const { RUSTFLAGS } = process.env;
-  // If RUSTFLAGS is set, cargo ignores the flags of the target.
-  const flags =
-    RUSTFLAGS === undefined
-      ? { [`CARGO_TARGET_${triple.toUpperCase().replaceAll('-', '_')}_RUSTFLAGS`]: MUSL_FLAGS }
-      : { RUSTFLAGS: `${RUSTFLAGS} ${MUSL_FLAGS}` };
-  if (rust !== 'debian') return flags;
-  // Debian has no standard library for musl, so cargo builds it. That is a nightly feature.
-  return { ...flags, RUSTC_BOOTSTRAP: '1', CARGO_UNSTABLE_BUILD_STD: 'std,panic_unwind' };
-}
+/** Debian has no standard library for musl, so cargo builds it. That is a nightly feature. */
+const BUILD_STD = { RUSTC_BOOTSTRAP: '1', CARGO_UNSTABLE_BUILD_STD: 'std,panic_unwind' };
 
 /**
  * @param {Platform} platform
@@ -48,8 +35,15 @@ async function compile(platform, env, rust) {
   const target = libc === 'glibc' ? `${triple}.${GLIBC_FLOOR}` : triple;
   // Debian's compiler is older than Cargo.toml allows.
   const flags = rust === 'debian' ? ['--ignore-rust-version'] : [];
-  const { code } = await run(cargo, [...LIBRARY, ...flags, '--release', '--target', target], {
-    env: { ...env, ...settings(platform, rust), CARGO_TARGET_DIR: TARGET }
+  // This also downloads the crates.
+  const crateList = crateListArguments(platform);
+  const isMusl = libc === 'musl';
+  const { code } = await run(cargo, [...LIBRARY, ...flags, '--release', '--target', target, ...crateList], {
+    env: {
+      ...withRustFlags(env, [...(isMusl ? MUSL_FLAGS : []), ...fixedPathFlags(env)]),
+      ...(isMusl && rust === 'debian' && BUILD_STD),
+      CARGO_TARGET_DIR: TARGET
+    }
   });
   if (code !== 0) throw new Error(`cargo failed with exit code ${code}`);
 }

@@ -15,7 +15,8 @@ const FOLDER = path.join(ROOT, 'target', 'debug-symbols');
 const WITH_SYMBOLS = { CARGO_PROFILE_RELEASE_DEBUG: 'line-tables-only', CARGO_PROFILE_RELEASE_STRIP: 'none' };
 
 /**
- * Moves the symbols of a binary into a file of their own. Debuggers find it by the binary's build id.
+ * Moves the symbols of a binary into a file of their own, for `addr2line` or a debugger. A Linux binary gets no link to
+ * that file, because the link has the file's checksum, which depends on the folders of the build.
  * @param {{os: string, abi: string}} platform
  * @param {string} binary is stripped
  * @param {string} [folder]
@@ -31,7 +32,7 @@ async function splitSymbols({ os, abi }, binary, folder = FOLDER) {
   }
   const symbols = path.join(folder, `redis-native.${abi}.debug`);
   await run('objcopy', ['--only-keep-debug', binary, symbols]);
-  await run('objcopy', ['--strip-all', `--add-gnu-debuglink=${symbols}`, binary]);
+  await run('objcopy', ['--strip-all', binary]);
   return symbols;
 }
 

@@ -3,6 +3,7 @@
 const { execFileSync } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
+const { linkedCrates } = require('../build/linked-crates');
 const { readArguments } = require('../common/flags');
 const { say } = require('../common/output');
 const { ROOT } = require('../common/root');
@@ -13,26 +14,6 @@ const FILE = path.join(ROOT, 'docs', 'THIRD_PARTY.md');
 /** Those a binary is published for; other systems' crates are in the lock file, but in no binary. */
 const TARGETS = ['x86_64-unknown-linux-gnu', 'x86_64-unknown-linux-musl', 'aarch64-apple-darwin'];
 const LICENCE_FILES = /^(?:licen[cs]e|copying|notice|unlicense)/i;
-
-/** @param {string[]} args */
-const cargo = (args) => execFileSync('cargo', args, { cwd: ROOT, encoding: 'utf8', maxBuffer: 64 * 2 ** 20 });
-
-/** @returns {Set<string>} `name version` of all that is linked; neither build scripts' nor tests' */
-function linked() {
-  const lines = TARGETS.flatMap((target) =>
-    cargo([
-      'tree',
-      '--locked',
-      '--edges',
-      'normal,no-proc-macro',
-      '--prefix',
-      'none',
-      '--target',
-      target
-    ]).split('\n')
-  );
-  return new Set(lines.map((line) => line.replace(/^(\S+) v(\S+).*$/, '$1 $2')).filter(Boolean));
-}
 
 /** @param {string} folder */
 function textsIn(folder) {
@@ -47,8 +28,11 @@ function textsIn(folder) {
 }
 
 function generate() {
-  const { packages } = JSON.parse(cargo(['metadata', '--locked', '--format-version', '1']));
-  const used = linked();
+  const args = ['metadata', '--locked', '--format-version', '1'];
+  const { packages } = JSON.parse(
+    execFileSync('cargo', args, { cwd: ROOT, encoding: 'utf8', maxBuffer: 2 ** 26 })
+  );
+  const used = new Set(TARGETS.flatMap(linkedCrates).map(({ name, version }) => `${name} ${version}`));
   const crates = packages
     .filter((/** @type {any} */ one) => one.source && used.has(`${one.name} ${one.version}`))
     .sort((/** @type {any} */ a, /** @type {any} */ b) => (a.name < b.name ? -1 : 1));
