@@ -115,6 +115,28 @@ jobs:
           path: "*.tgz"
           if-no-files-found: error
 
+  reproduce:
+    name: two builds give the same tarball (${{ matrix.build }})
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        build: [alpine, release]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 26
+      - run: rustup target add x86_64-unknown-linux-musl
+      - env:
+          BUILD: ${{ matrix.build }}
+        run: npm run reproduce -- "--$BUILD"
+
   # The macOS runners have no Docker.
   alpine-image:
     name: the tarball from ${{ matrix.builder }} works on Alpine

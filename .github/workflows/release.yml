@@ -40,7 +40,7 @@ jobs:
     uses: ./.github/workflows/artifacts.yml
 
   github:
-    name: GitHub release with the file for vendor/, the SBOM and debug symbols
+    name: GitHub release with the file for vendor/, its hash, the SBOM and debug symbols
     needs: [test, artifacts]
     permissions:
       contents: write
@@ -72,6 +72,7 @@ jobs:
           cargo install cargo-cyclonedx --version 0.5.9 --locked
           cargo cyclonedx --format json --override-filename sbom-cargo.cdx
           mv sbom-cargo.cdx.json release/
+      - run: cd release && sha256sum -- * > ../SHA256SUMS && mv ../SHA256SUMS .
       - env:
           GH_TOKEN: ${{ github.token }}
         run: |

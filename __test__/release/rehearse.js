@@ -108,6 +108,7 @@ async function rehearse(binaries, redis) {
   const files = fs.readdirSync(second.release).filter((name) => name.endsWith('.tgz'));
   assert.equal(files.length, 1, 'the GitHub release must have one file for vendor/');
   const file = path.join(second.release, files[0]);
+  assert.ok((await run(second.release, ['sha256sum', '--check', 'SHA256SUMS'])).includes(`${files[0]}: OK`));
   await app('from the file', HELPERS, `npx --yes "file:${file}" swap --yes --vendor "${file}"`);
 
   say(`${SECOND}, the failed jobs again`);
