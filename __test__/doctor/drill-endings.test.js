@@ -87,6 +87,30 @@ describe('a drill without a failover', { concurrency: 3, timeout: 300_000 }, () 
     });
   }
 
+  it('fails at Ctrl-C if the other server that it has reached is a replica', async (t) => {
+    const service = await serviceFor(t);
+    const drill = await startDrill(t, service.env);
+    service.move();
+    service.primary.kill();
+    await drill.shows(/Z reached another server.*Z the server refuses writes/s);
+
+    const report = await drill.interrupt();
+    assert.deepEqual([report.lost, report.exitCode], [null, 2]);
+    assert.match(report.problem, /reached another server, but writes did not work/);
+    assert.equal(report.said('primary-changed'), '');
+  });
+
+  it('does not advise a restart that would lead the apps from the primary to a replica', async (t) => {
+    const service = await serviceFor(t);
+    const drill = await startDrill(t, service.env);
+    service.move();
+
+    const report = await drill.interrupt();
+    assert.equal(report.exitCode, 2);
+    assert.doesNotMatch(report.said('failover-failed'), /restart|is lost/i);
+    assert.match(report.said('writes-unchecked'), /READONLY/);
+  });
+
   it('leaves a key that expires if it is killed, even after the server has lost the list', async (t) => {
     const server = await redisFor(t);
     const drill = await startDrill(t, envOf(server));

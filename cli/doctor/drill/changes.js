@@ -73,8 +73,9 @@ class Changes {
     return this.#current.has('silent');
   }
 
-  /** Whether another server has answered the writes for long enough. */
+  /** Whether another server has answered the writes for long enough. One that refuses them may still be promoted. */
   get isOver() {
+    if (this.#current.has('refused')) return false;
     const sentAt = this.#writer.lastSettled?.sentAt ?? 0;
     return this.#reachedAt !== undefined && sentAt > this.#reachedAt + STEADY_MS;
   }
@@ -93,6 +94,8 @@ class Changes {
     this.#pollCounters();
 
     const { sentAt = 0, code } = this.#writer.lastSettled ?? {};
+    // With `retry: 'never'`, the client's counters do not show a refusal.
+    if (code === 'READONLY' && sentAt > (this.#reachedAt ?? 0)) this.#note('refused');
     if (code && code !== 'ERR_REDIS_MAYBE_EXECUTED') this.#note('failing', code);
     if (!code && sentAt > this.#changedAt && this.#current.size > 0) {
       this.#note('resumed');

@@ -43,10 +43,10 @@ const behaviourOf = (facts) =>
 
 /**
  * @param {DrillFacts} facts
- * @returns {string | undefined} undefined if the client has reached another server
+ * @returns {string | undefined} undefined if the client writes to another server
  */
-function problemOf({ to, stayedBehind, endedBy }) {
-  if (to) return undefined;
+function problemOf({ to, isWorking, stayedBehind, endedBy }) {
+  if (to) return isWorking ? undefined : 'the client reached another server, but writes did not work there';
   if (stayedBehind) return 'the address leads to another server, but the client stayed on the old primary';
   return `the client had reached no other server when ${endedBy === 'signal' ? 'the drill was interrupted' : "the drill's time was up"}`;
 }

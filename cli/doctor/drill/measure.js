@@ -81,7 +81,8 @@ async function finish(options, { client, writer, changes, firstRunId, isWorking 
 
   if (firstRunId === undefined)
     return { ...count, stayedBehind: !isWorking && changes.isSilent && count.items !== undefined };
-  if (count.runId === undefined || count.runId === firstRunId) return count;
+  const isReplica = count.unchecked?.startsWith('READONLY');
+  if (count.runId === undefined || count.runId === firstRunId || isReplica) return count;
   if (ownRunId !== count.runId) return { ...count, stayedBehind: true };
   // A proxy has changed the server, and has kept the connection.
   changes.noteOtherServer();
