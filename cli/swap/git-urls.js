@@ -23,7 +23,19 @@ const followsBranch = (range) =>
  */
 const commitIn = (source = '') => /(?:#|commit=|\/tar\.gz\/)([\da-f]{40})\b/.exec(source)?.[1];
 
-/** @param {string} range @param {string} commit @returns {string} the same range unless it is a git URL */
-const atCommit = (range, commit) => (isGitUrl(range) ? `${range.split('#')[0]}#${commit}` : range);
+/**
+ * Keeps the part that selects a package within the repository, in the syntax of npm, pnpm or yarn.
+ * @param {string} range
+ * @param {string} commit
+ * @returns {string} the same range unless it is a git URL
+ */
+function atCommit(range, commit) {
+  if (!isGitUrl(range)) return range;
+  const [url, fragment = ''] = range.split('#');
+  const folder = fragment.split(/::|&/).find((part) => /^(?:path:|workspace=)/.test(part));
+  if (!folder) return `${url}#${commit}`;
+  if (folder.startsWith('workspace=')) return `${url}#commit=${commit}&${folder}`;
+  return `${url}#${commit}${fragment.includes('::') ? '::' : '&'}${folder}`;
+}
 
 module.exports = { atCommit, commitIn, followsBranch, isGitUrl };
