@@ -59,13 +59,15 @@ impl RefusedRequests {
     }
 
     /// Continues the refusal of the connection that the server has `closed`, unless this one leads to a master.
-    pub fn continue_from(&mut self, closed: Self, role: Role, now: Millis) {
+    pub fn continue_from(&mut self, closed: Self, role: Role, is_reader: bool, now: Millis) {
         let Some(writes) = closed.writes.filter(|it| now < it.confirmed + MAX_AGE_MS) else {
             return;
         };
         let pause = match (role, writes.closes) {
             (Role::Master, _) | (Role::Unknown, Closes::Perhaps) => return,
             (Role::Unknown, _) | (_, Closes::Perhaps) => None,
+            // A reader's scripts must not wait, because a replica runs them if they only read.
+            _ if is_reader => None,
             _ if self.keeps_writes => Some(KEPT_CLOSING_TRIAL_MS),
             _ => Some(CLOSING_TRIAL_MS),
         };
