@@ -1,9 +1,10 @@
 //! The simulated Redis servers, and the network between them and the client.
 
-use super::application::WRITE_BYTES;
+use super::calls::{Kind, Run};
 use super::{FOREIGN, Process, World};
 use crate::client::{Input, Received};
-use crate::connection::{Connection, Probe, Role};
+use crate::connection::{Connection, Role};
+use crate::dispatcher::{Flags, Request};
 use crate::error::Error;
 use crate::time::Millis;
 use std::collections::VecDeque;
@@ -15,6 +16,14 @@ use std::sync::Arc;
 const UNACKNOWLEDGED_MS: Millis = 13_000;
 /// This much fits into a socket on every system.
 const SOCKET_BUFFER_BYTES: usize = 4096;
+
+/// What a replica does when it gets a write.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum AtWrite {
+    Refuses,
+    RefusesAndCloses,
+    Closes,
+}
 
 #[derive(Default)]
 pub struct Node {
@@ -65,6 +74,8 @@ pub struct ServerSide {
     pub is_refusing: bool,
     /// It has refused a write on this connection.
     pub has_refused: bool,
+    /// The node reads no more, and closes the connection after its last reply.
+    is_closed: bool,
 }
 
 impl ServerSide {
@@ -84,6 +95,7 @@ impl ServerSide {
             replies,
             is_refusing,
             has_refused: false,
+            is_closed: false,
         }
     }
 
@@ -141,6 +153,9 @@ impl World<'_> {
 
     /// The node's reply to any probe.
     pub(super) fn info(&self, index: usize) -> String {
+        if self.setup.hides_role() {
+            return "PONG".into();
+        }
         let Node { executed, history: (id, before, next), follows: None, .. } = &self.nodes[index]
         else {
             return "role:slave".into();
@@ -191,10 +206,21 @@ impl World<'_> {
     }
 
     fn end_connection(&mut self) {
-        self.transmit();
-        if let Some(peer) = self.peer.take() {
+        if let Some(peer) = self.leave_peer() {
             self.send_input(Input::ConnectionClosed(peer.connection.generation, "reset".into()));
         }
+    }
+
+    /// Removes the node's end of the connection, and notes which calls have no reply yet.
+    pub(super) fn leave_peer(&mut self) -> Option<ServerSide> {
+        self.transmit();
+        let dispatcher = self.client.dispatcher();
+        for request in
+            dispatcher.queue().sent().iter().filter(|it| !it.flags.contains(Flags::INTERNAL))
+        {
+            self.calls[request.id as usize].was_interrupted = true;
+        }
+        self.peer.take()
     }
 
     /// Puts what the client has written on its way to the node.
@@ -205,19 +231,19 @@ impl World<'_> {
         peer.socket.read_exact(&mut bytes).unwrap();
         peer.bytes_read = written;
 
-        let mut rest = &bytes[..];
-        while !rest.is_empty() {
-            let probes = [Probe::Role, Probe::Info].map(Probe::bytes);
-            let probe = probes.into_iter().find(|probe| rest.starts_with(probe));
-            let command;
-            (command, rest) = rest.split_at(probe.map_or(WRITE_BYTES, <[u8]>::len));
-
-            let parse = || str::from_utf8(command).unwrap().trim_end().parse::<u32>().unwrap();
-            let id = probe.is_none().then(parse);
-            if let Some(id) = id {
-                self.writes[id as usize].was_sent = true;
+        let arrives = self.now + self.setup.latency;
+        let mut sent = Vec::new();
+        for (position, word) in Request::internal(bytes.into(), 0).words() {
+            match (position, word) {
+                (0, b"role" | b"info" | b"ping") => sent.push(None),
+                (_, [b'#', id @ ..]) => sent.push(str::from_utf8(id).unwrap().parse::<u32>().ok()),
+                _ => {}
             }
-            peer.commands.push_back((self.now + self.setup.latency, id));
+        }
+        peer.commands.extend(sent.iter().map(|&id| (arrives, id)));
+        for id in sent {
+            self.trace(format_args!("sends {id:?}"));
+            id.inspect(|&id| self.calls[id as usize].was_sent = true);
         }
     }
 
@@ -229,27 +255,45 @@ impl World<'_> {
         let is_reading =
             self.nodes[index].process == Process::Running && self.nodes[index].answers();
 
-        while is_reading && peer.commands.front().is_some_and(|(at, _)| *at <= now) {
-            let reply = match (peer.commands.pop_front().unwrap().1, self.refusal(index)) {
-                (None, _) => {
-                    let info = self.info(index);
-                    format!("${}\r\n{info}\r\n", info.len())
-                }
-                (Some(_), Some(refusal)) => {
-                    (peer.is_refusing, peer.has_refused) = (true, true);
-                    refusal.into()
-                }
-                (Some(id), None) => {
-                    peer.is_refusing = false;
-                    self.nodes[index].executed.push((id, now));
-                    format!(":{id}\r\n")
-                }
+        while is_reading
+            && !peer.is_closed
+            && let Some((_, id)) = peer.commands.pop_front_if(|(at, _)| *at <= now)
+        {
+            let reply = match id {
+                Some(id) => self.answer(id, &mut peer),
+                None => format!("${0}\r\n{1}\r\n", self.info(index).len(), self.info(index)),
             };
             let last = peer.replies.back().map_or(0, |(at, _)| *at);
             let at = last.max(now + self.setup.latency + now % 3);
             peer.replies.push_back((at, reply));
         }
         self.peer = Some(peer);
+    }
+
+    /// The node executes or refuses a call, and returns its replies.
+    fn answer(&mut self, id: u32, peer: &mut ServerSide) -> String {
+        let kind = self.calls[id as usize].kind;
+        let in_transaction = |replies| if kind == Kind::Transaction { replies } else { "" };
+
+        if let Some(refusal) = self.refusal(peer.index).filter(|_| kind.writes()) {
+            let at_write = self.setup.managed.map_or(AtWrite::Refuses, |managed| managed.at_write);
+            (peer.is_refusing, peer.has_refused) = (true, true);
+            peer.is_closed = at_write != AtWrite::Refuses;
+            let multi = in_transaction("+OK\r\n");
+            return match at_write {
+                AtWrite::Refuses => [multi, refusal, in_transaction("-EXECABORT\r\n")].concat(),
+                AtWrite::RefusesAndCloses => [multi, refusal].concat(),
+                AtWrite::Closes => multi.into(),
+            };
+        }
+
+        if kind.writes() {
+            peer.is_refusing = false;
+            self.nodes[peer.index].executed.push((id, self.now));
+        }
+        self.runs += 1;
+        self.calls[id as usize].runs.push(Run { at: self.now, position: self.runs });
+        format!("{}:{id}\r\n", in_transaction("+OK\r\n+QUEUED\r\n*1\r\n"))
     }
 
     /// The node serves the client, which reads the replies that have arrived.
@@ -270,6 +314,15 @@ impl World<'_> {
             peer.socket.write_all(part).unwrap();
             let received = self.client.receive_from(&peer.connection);
             assert!(!matches!(received, Received::End(_)), "{received:?}");
+        }
+
+        if peer.is_closed && peer.replies.is_empty() {
+            let ServerSide { connection, socket, .. } = self.leave_peer().unwrap();
+            drop(socket);
+            let Received::End(reason) = self.client.receive_from(&connection) else {
+                panic!("the client has not noticed the close");
+            };
+            self.client.report_end(&connection, reason);
         }
     }
 }
