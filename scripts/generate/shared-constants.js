@@ -16,12 +16,17 @@ const read = (file) => fs.readFileSync(path.join(ROOT, file), 'utf8');
 /**
  * @param {string} file
  * @param {string} [text] a part of the file
- * @returns {[string, number][]} the constants that are written as `12` or `1 << 12`
+ * @returns {[string, number][]} the constants that are written as `1_200` or `1 << 12`
  */
 function numbersIn(file, text = read(file)) {
-  const found = [...text.matchAll(/^ *(?:pub )?const ([A-Z0-9_]+)(?:: u32)? = (\d+)(?: << (\d+))?;/gm)];
+  const found = [
+    ...text.matchAll(/^ *(?:pub )?const ([A-Z0-9_]+)(?:: (?:u32|Millis))? = ([\d_]+)(?: << (\d+))?;/gm)
+  ];
   if (found.length === 0) throw new Error(`${file} has no constants`);
-  return found.map(([, name, value, shift = '0']) => [name, Number(value) * 2 ** Number(shift)]);
+  return found.map(([, name, value, shift = '0']) => [
+    name,
+    Number(value.replaceAll('_', '')) * 2 ** Number(shift)
+  ]);
 }
 
 /** @param {string} comment @param {string} name @param {[string, number][]} numbers */
@@ -48,6 +53,7 @@ function shared() {
     object('Flags of requests: `src/dispatcher/flags.rs`.', 'FLAGS', sent),
     object('Kinds of tokens: `src/resp/tape/token.rs`.', 'TOKENS', numbersIn('src/resp/tape/token.rs')),
     object('Codes of failures: `src/outbox/mod.rs`.', 'FAILURES', numbersIn(outbox, failures)),
+    object('Default limits of waits: `src/config.rs`.', 'LIMITS', numbersIn('src/config.rs')),
     list('The failures with which the caller merely stops waiting.', 'ENDS_ONLY_THE_WAIT', waits)
   ].join('\n');
 }
