@@ -65,23 +65,17 @@ impl WatchedKeys {
     /// Releases the undecided transaction `id`, if it still waits. Unless its keys are unchanged, it loses its
     /// commands. Returns true in that case, because it then gets two replies.
     pub fn decide(&self, queue: &mut Queue, id: u32, is_unchanged: bool, tape: &mut Tape) -> bool {
-        let mut is_emptied = false;
-        queue.fail_waiting(tape, |request| {
-            if request.id != id || !request.flags.contains(Flags::UNDECIDED) {
-                return None;
-            }
-            if request.sequence <= self.last_interrupted {
-                return Some(Failure::Conflict);
-            }
-
+        let matches = |it: &Request| it.id == id && it.flags.contains(Flags::UNDECIDED);
+        queue.fail_waiting(tape, |it| {
+            (matches(it) && it.sequence <= self.last_interrupted).then_some(Failure::Conflict)
+        });
+        let is_released = queue.change_waiting(matches, |request| {
             request.flags.remove(Flags::UNDECIDED);
             if !is_unchanged {
                 make_empty(request);
-                is_emptied = true;
             }
-            None
         });
-        is_emptied
+        is_released && !is_unchanged
     }
 }
 

@@ -249,9 +249,11 @@ impl NodeWrites {
         }
 
         refusals.confirmed = now;
-        queue.fail_waiting(tape, |request| {
-            request.flags.is_unretried_write().then(|| failure_after(request, &refusals.last))
-        });
+        if queue.totals().unretried_writes > 0 {
+            queue.fail_waiting(tape, |request| {
+                request.flags.is_unretried_write().then(|| failure_after(request, &refusals.last))
+            });
+        }
         queue.revise();
         true
     }

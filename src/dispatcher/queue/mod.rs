@@ -1,6 +1,9 @@
 //! The requests of a client in the order of submission: first those whose reply is withheld, then those in
 //! flight, then those that wait to be sent.
 
+mod passing;
+mod totals;
+
 use super::gather::{MAX_WRITE_SLICES, gather};
 use super::{Failure, Flags, Request};
 use crate::connection::Stream;
@@ -8,6 +11,7 @@ use crate::resp::Tape;
 use std::collections::vec_deque::IterMut;
 use std::collections::{BTreeSet, VecDeque};
 use std::io::{ErrorKind, IoSlice};
+use totals::Totals;
 
 /// Whether everything that may be sent was sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,17 +32,12 @@ pub struct Queue {
     unsent_tail: usize,
     /// How many requests were sent after the last one with [`Flags::AWAITS_REPLICAS`].
     sent_since_write: usize,
+    /// The writes among these are always in the order of submission.
     waiting: VecDeque<Request>,
-    waiting_bytes: usize,
-    /// The number of waiting requests with [`Flags::UNDECIDED`].
-    undecided: usize,
+    totals: Totals,
     /// The sequence of the last submitted request.
     sequence: u64,
     revision: u64,
-}
-
-fn passes(request: &Request) -> bool {
-    request.flags.intersects(Flags::PASSES | Flags::INTERNAL)
 }
 
 impl Queue {
@@ -66,32 +65,43 @@ impl Queue {
         }
     }
 
-    /// The same for waiting requests. `failure_of` may change those that stay. A `SELECT` keeps its place without a
-    /// caller, because later requests would run in another database.
+    /// The same for waiting requests. A `SELECT` stays in its place without a caller, because later requests would run in
+    /// another database.
     pub fn fail_waiting<'a>(
         &mut self,
         tape: &mut Tape,
-        mut failure_of: impl FnMut(&mut Request) -> Option<Failure<'a>>,
+        mut failure_of: impl FnMut(&Request) -> Option<Failure<'a>>,
     ) {
-        let before = (self.waiting.len(), self.undecided);
-        (self.waiting_bytes, self.undecided) = (0, 0);
-        let mut has_kept_select = false;
+        let before = self.waiting.len();
+        let mut has_expired_select = false;
         self.waiting.retain_mut(|request| {
-            if let Some(failure) = failure_of(request) {
-                failure.settle(request, tape);
-                if !(request.flags.is_expired_select() && failure.ends_only_the_wait()) {
-                    return false;
-                }
-                has_kept_select = true;
+            let Some(failure) = failure_of(request) else { return true };
+            failure.settle(request, tape);
+            let stays = request.flags.is_expired_select() && failure.ends_only_the_wait();
+            has_expired_select |= stays;
+            if !stays {
+                self.totals.remove(request);
             }
-            self.waiting_bytes += request.len();
-            self.undecided += usize::from(request.flags.contains(Flags::UNDECIDED));
-            true
+            stays
         });
-        if has_kept_select {
+        if has_expired_select {
             self.drop_repeated_selects();
         }
-        self.revision += u64::from((self.waiting.len(), self.undecided) != before);
+        self.revision += u64::from(self.waiting.len() != before);
+    }
+
+    /// Changes the first waiting request that `matches`. Returns false if there is none.
+    pub fn change_waiting(
+        &mut self,
+        matches: impl Fn(&Request) -> bool,
+        change: impl FnOnce(&mut Request),
+    ) -> bool {
+        let Some(request) = self.waiting.iter_mut().find(|it| matches(it)) else { return false };
+        self.totals.remove(request);
+        change(request);
+        self.totals.add(request);
+        self.revise();
+        true
     }
 
     /// Keeps expired `SELECT` requests from filling the queue. Of consecutive ones, the last for each database stays.
@@ -102,7 +112,7 @@ impl Queue {
             if !request.flags.is_expired_select() {
                 later.clear();
             } else if !later.insert(request.database()) {
-                self.waiting_bytes -= request.len();
+                self.totals.remove(&request);
                 continue;
             }
             self.waiting.push_front(request);
@@ -130,8 +140,9 @@ impl Queue {
         if self.waiting.range(index..).any(|it| it.flags.intersects(Flags::CHANGES_STATE)) {
             return self.submit(request);
         }
-        self.waiting_bytes += request.len();
-        self.waiting.insert(index, Request { sequence: 0, ..request });
+        let request = Request { sequence: 0, ..request };
+        self.totals.add(&request);
+        self.waiting.insert(index, request);
         self.revise();
     }
 
@@ -140,69 +151,14 @@ impl Queue {
     }
 
     pub fn push(&mut self, request: Request) {
-        self.waiting_bytes += request.len();
-        self.undecided += usize::from(request.flags.contains(Flags::UNDECIDED));
+        self.totals.add(&request);
         self.waiting.push_back(request);
     }
 
-    /// Adds an internal request before all waiting ones.
+    /// Adds a request before all waiting ones.
     pub fn push_first(&mut self, request: Request) {
-        self.waiting_bytes += request.len();
+        self.totals.add(&request);
         self.waiting.push_front(request);
-    }
-
-    /// Requeues these requests, and restores the order of submission among all waiting ones.
-    pub fn put_back(&mut self, requests: impl IntoIterator<Item = Request>) {
-        requests.into_iter().for_each(|request| self.push(request));
-        self.waiting.make_contiguous().sort_by_key(|request| request.sequence);
-        self.revision += 1;
-    }
-
-    /// Changes when requests return to the waiting ones, leave them without being sent, or are decided.
-    pub fn revision(&self) -> u64 {
-        self.revision
-    }
-
-    /// Changes the revision, so that all waiting requests are examined again.
-    pub fn revise(&mut self) {
-        self.revision += 1;
-    }
-
-    /// The index of the first waiting request that was submitted after `sequence`.
-    fn index_after(&self, sequence: u64) -> usize {
-        let is_earlier = |it: &Request| (1..=sequence).contains(&it.sequence);
-        self.waiting.iter().rposition(is_earlier).map_or(0, |index| index + 1)
-    }
-
-    /// Examines the waiting requests after `sequence`. Those that `may_pass` are marked, and move before all unmarked
-    /// ones. The time does not depend on the number of earlier requests that stay.
-    pub fn move_passing_first(
-        &mut self,
-        sequence: u64,
-        mut may_pass: impl FnMut(&Request) -> bool,
-    ) {
-        let mut passing = Vec::new();
-        for mut request in self.waiting.split_off(self.index_after(sequence)) {
-            let is_internal = request.flags.contains(Flags::INTERNAL);
-            request.flags.set(Flags::PASSES, is_internal || may_pass(&request));
-            if passes(&request) { passing.push(request) } else { self.waiting.push_back(request) }
-        }
-        if !passing.is_empty() {
-            let before = self.waiting.iter().take_while(|request| passes(request)).count();
-            passing.splice(..0, self.waiting.drain(..before));
-            passing.into_iter().rev().for_each(|request| self.waiting.push_front(request));
-        }
-    }
-
-    /// Marks the oldest waiting write as passing if it `may_try`, unless it is undecided or another write is in flight.
-    pub fn let_one_write_pass(&mut self, may_try: impl FnOnce(&Request) -> bool) {
-        if !self.sent.iter().any(Request::changes_data)
-            && let Some(write) = self.waiting.iter_mut().find(|request| request.changes_data())
-            && !write.flags.contains(Flags::UNDECIDED)
-            && may_try(write)
-        {
-            write.flags.insert(Flags::PASSES);
-        }
     }
 
     /// Writes waiting requests until `may_send` rejects one, the socket is full, or `max_in_flight` is reached.
@@ -279,7 +235,7 @@ impl Queue {
         while written > 0 {
             let Some(request) = self.waiting.pop_front() else { break };
             let length = request.len() + request.probe_bytes().len();
-            self.waiting_bytes -= request.len();
+            self.totals.remove(&request);
             self.unsent_tail = length.saturating_sub(written);
             written = written.saturating_sub(length);
             let is_write = request.flags.contains(Flags::AWAITS_REPLICAS);
@@ -320,13 +276,7 @@ impl Queue {
     /// in flight.
     pub fn take_executed(&mut self) -> Vec<Request> {
         let mut executed = Vec::from(std::mem::take(&mut self.withheld));
-        for request in self.take_waiting() {
-            if request.history.is_some() {
-                executed.push(request);
-            } else {
-                self.push(request);
-            }
-        }
+        executed.extend(self.remove_waiting(|request| request.history.is_some()));
         executed.sort_by_key(|request| request.sequence);
         executed
     }
@@ -353,23 +303,18 @@ impl Queue {
         (sent, whole)
     }
 
-    /// Removes the waiting internal requests, which belong to one connection.
-    pub fn drop_internal(&mut self) {
-        for request in self.take_waiting() {
-            if !request.flags.contains(Flags::INTERNAL) {
-                self.push(request);
-            }
-        }
-    }
-
-    pub fn take_waiting(&mut self) -> VecDeque<Request> {
-        (self.waiting_bytes, self.undecided) = (0, 0);
-        self.revision += 1;
-        std::mem::take(&mut self.waiting)
+    /// Removes and returns the waiting requests that match.
+    pub fn remove_waiting(&mut self, matches: impl Fn(&Request) -> bool) -> Vec<Request> {
+        let mut waiting = Vec::from(std::mem::take(&mut self.waiting));
+        let removed = waiting.extract_if(.., |request| matches(request));
+        let removed = removed.inspect(|request| self.totals.remove(request)).collect();
+        self.waiting = waiting.into();
+        self.revise();
+        removed
     }
 
     pub fn has_undecided(&self) -> bool {
-        self.undecided > 0
+        self.totals.undecided > 0
     }
 
     pub fn sent(&self) -> &VecDeque<Request> {
@@ -415,7 +360,7 @@ impl Queue {
 
     /// True while a probe without a command, such as a heartbeat, has no reply.
     pub fn has_lone_probe(&self) -> bool {
-        self.iter().any(|request| request.replies == 0)
+        self.non_writes().chain(&self.sent).any(|request| request.replies == 0)
     }
 
     /// The number of bytes that the socket has accepted after the oldest request in flight.
@@ -432,8 +377,8 @@ impl Queue {
         (probe + later).saturating_sub(self.unsent_tail) as u64
     }
 
-    pub fn waiting_bytes(&self) -> usize {
-        self.waiting_bytes
+    pub fn totals(&self) -> &Totals {
+        &self.totals
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &Request> {
