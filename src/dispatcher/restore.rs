@@ -7,7 +7,7 @@ use super::{Flags, Queue, Request};
 use crate::connection::Connection;
 use crate::time::Millis;
 
-/// Further scripts are not kept, because an application may generate them without end.
+/// Further scripts are not remembered, because an application may generate them without end.
 const MAX_SCRIPT_BYTES: usize = 16 * 1024 * 1024;
 
 #[derive(Debug)]

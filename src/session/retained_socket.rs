@@ -1,6 +1,6 @@
 //! After a partition, finds out whether the writes in flight on the lost connection have run.
 //!
-//! The client keeps that socket until the next connection is ready. If it leads to the same server, the client has the
+//! The client retains that socket until the next connection is ready. If it leads to the same server, the client has the
 //! server close the old one. The FIN acknowledges every byte that has arrived, so a request that is still
 //! unacknowledged then has not run, and never will. This also holds if a proxy sends the FIN.
 //!
@@ -23,34 +23,35 @@ use tokio::time::{sleep, timeout};
 const FIN_TIMEOUT_MS: Millis = 100;
 const POLL_INTERVAL_MS: Millis = 1;
 
-/// Lets the dispatcher retry the requests on a kept socket, if the server of `next` proves that none has run. Fails if
+/// Lets the dispatcher retry the requests on a retained socket, if the server of `next` proves that none has run. Fails if
 /// `next` cannot be used afterwards.
-pub(super) async fn check_kept_socket(
+pub(super) async fn check_retained_socket(
     client: &Client,
     next: &Connection,
     limit: Duration,
 ) -> Result<(), Error> {
-    let Some(kept) = client.dispatcher().kept_connection().cloned() else { return Ok(()) };
+    let Some(retained) = client.dispatcher().retained_connection().cloned() else { return Ok(()) };
 
     // A proxy may close the connection when it gets `CLIENT KILL`. The check then ends, or each dial would fail.
-    let closing = timeout(limit, close_other(next, &kept)).await;
+    let closing = timeout(limit, close_other(next, &retained)).await;
     let closing = closing.unwrap_or_else(|_| Err(Error::unanswered(limit)));
-    if !closing.inspect_err(|_| client.drop_kept_socket())? {
+    if !closing.inspect_err(|_| client.drop_retained_socket())? {
         return Ok(());
     }
 
     let fin_timeout = duration(timeout_with_rtt(FIN_TIMEOUT_MS, next.round_trip()));
-    let _ = timeout(fin_timeout, read_to_end(client, &kept)).await;
+    let _ = timeout(fin_timeout, read_to_end(client, &retained)).await;
 
-    if kept.stream().has_ended() && client.dispatcher().has_kept_socket_delivered_nothing() {
+    if retained.stream().has_ended() && client.dispatcher().has_retained_socket_delivered_nothing()
+    {
         client.direct(Directive::Retire(Retired::NothingRan));
     }
     Ok(())
 }
 
-async fn read_to_end(client: &Client, kept: &Connection) {
+async fn read_to_end(client: &Client, retained: &Connection) {
     client.catch_up();
-    while kept.why_ended().is_none() {
+    while retained.why_ended().is_none() {
         sleep(duration(POLL_INTERVAL_MS)).await;
         client.catch_up();
     }
