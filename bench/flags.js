@@ -39,7 +39,8 @@ rewrites its tables (about ten minutes). Partial runs only print their results.
 
 Example ids: call-sentinel@200-60k, prompt@200-213k, write-sentinel-tls-incr@1,
 wait-near, get64@100, burst-tls, background, updateCallStatus@50, listCalls-rtt,
-memory-in-flight, loading, observers, growth-clients, extreme-clients.`;
+backlog-demoted, memory-in-flight, loading, observers, growth-clients,
+extreme-clients.`;
 
 /** @param {string} line such as 24 */
 function versionOf(line) {

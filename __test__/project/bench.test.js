@@ -35,6 +35,12 @@ it('bench measures cached prompts with both libraries, and without Redis', () =>
     assert.match(stdout, new RegExp(`^ +${client} +[\\d.]+ +[\\d.]+ +[\\d.]+x `, 'm'));
 });
 
+it('bench measures an app whose writes wait', () => {
+  const { status, stdout, stderr } = bench('--only ^backlog-demoted');
+  assert.equal(status, 0, stdout + stderr);
+  assert.match(stdout, /^ +The master is demoted +[\d.]+ +[\d.]+ +[\d.]+x +[\d.]+ +[\d.]+$/m);
+});
+
 it('bench measures a burst of writes with and without TLS', () => {
   const { status, stdout, stderr } = bench('--quick --only ^burst');
   assert.equal(status, 0, stdout + stderr);

@@ -4,7 +4,8 @@ const assert = require('node:assert/strict');
 const { MEMBERS, SERVICE_URL, ascii, callFields } = require('../data');
 
 const SET = 'bench:calls:set';
-const COUNTER = 'bench:calls:counter';
+/** Only a counter with such a name can get an estimate. */
+const COUNTER = 'incalls:account:bench';
 const AUDIO = 'bench:calls:audio';
 const STATES = ['trying', 'early-media', 'in-progress', 'completed'];
 /** Concurrent calls use different keys. */
