@@ -112,11 +112,12 @@ impl Queue {
         &mut self,
         may_try: impl FnOnce(&Request) -> bool,
     ) -> Option<&Request> {
-        if self.sent.iter().any(Request::changes_data) {
+        if self.totals.non_writes == self.waiting.len() {
             return None;
         }
         let write = self.waiting.iter_mut().find(|request| request.changes_data())?;
-        (!write.flags.contains(Flags::UNDECIDED) && may_try(write)).then(|| {
+        let is_allowed = !write.flags.contains(Flags::UNDECIDED) && may_try(write);
+        (is_allowed && !self.sent.iter().any(Request::changes_data)).then(|| {
             write.flags.insert(Flags::PASSES);
             &*write
         })

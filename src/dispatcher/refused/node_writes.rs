@@ -11,9 +11,8 @@ use crate::dispatcher::{Failure, Flags, Queue, Refusal, RefusalReply, Request, S
 use crate::resp::Tape;
 use crate::time::Millis;
 
-/// A closing replica gets trials at this interval from a reader, and if the ACL hides its role. Only a trial then shows
-/// whether a new connection leads to a master.
-const CLOSING_TRIAL_INTERVAL_MS: Millis = 250;
+/// If the ACL hides the role of a closing replica, only a trial shows whether a new connection leads to a master.
+const HIDDEN_ROLE_TRIAL_MS: Millis = 250;
 /// A later close has another cause than the refusal, such as a timeout for idle connections.
 const CLOSE_DELAY_MS: Millis = 900;
 /// The error for the writes to a replica that has closed the connection instead of refusing one.
@@ -136,8 +135,6 @@ impl NodeWrites {
         match &mut self.state {
             State::ClosedOnce(_) if node.role.is_replica() => {}
             State::Closing(..) if node.role == Role::Unknown => {}
-            // A reader's scripts must not wait, because a replica runs them if they only read.
-            State::Closing(..) if node.role.is_replica() && self.is_reader => {}
             // The next trial comes when the first write has had its time. That trial may be a script that only reads.
             State::Closing(refusals, _) if node.role.is_replica() => {
                 let pause = if self.are_kept { NEXT_MASTER_LIMIT_MS } else { REFUSAL_LIMIT_MS };
@@ -203,8 +200,17 @@ impl NodeWrites {
         self.expects_master = !is_at_replica;
     }
 
-    pub(super) fn is_trial_due(&self) -> bool {
-        !self.are_accepted() && self.refusals().is_none_or(|it| it.trial == Trial::Due)
+    /// True if the oldest waiting `write` may be sent. While trials are paused, a reader still sends each script once,
+    /// because a replica runs those that only read.
+    pub(super) fn lets_try(&self, write: &Request) -> bool {
+        let is_new = write.refusal.is_none() && write.attempts == 0;
+        self.refusals().is_none_or(|it| match it.trial {
+            Trial::Due => true,
+            Trial::Soon => false,
+            Trial::PausedUntil(_) => {
+                self.is_reader && is_new && write.flags.contains(Flags::SCRIPT)
+            }
+        })
     }
 
     /// Allows the next trial if its time has come. Returns true if that may release a write.
@@ -213,7 +219,7 @@ impl NodeWrites {
         if self.forget_after(REFUSAL_LIMIT_MS, now) {
             return true;
         }
-        let interval = self.closes_since().map_or(TRIAL_INTERVAL_MS, |_| CLOSING_TRIAL_INTERVAL_MS);
+        let interval = self.closes_since().map_or(TRIAL_INTERVAL_MS, |_| HIDDEN_ROLE_TRIAL_MS);
         let is_due = |it: &&mut Refusals| it.trial == Trial::Soon && now >= it.confirmed + interval;
         self.refusals_mut().filter(is_due).map(|it| it.trial = Trial::Due).is_some()
     }
