@@ -4,9 +4,10 @@ use super::calls::{Kind, Run};
 use super::{FOREIGN, Process, World};
 use crate::client::{Input, Received};
 use crate::connection::{Connection, Role};
-use crate::dispatcher::{Flags, Request};
+use crate::dispatcher::{Flags, Flushed, Request};
 use crate::error::Error;
 use crate::time::Millis;
+use futures_util::FutureExt;
 use std::collections::VecDeque;
 use std::io::{Read, Write};
 use std::os::unix::net::UnixStream;
@@ -97,6 +98,15 @@ impl ServerSide {
             has_refused: false,
             is_closed: false,
         }
+    }
+
+    /// Returns what the client has written since the last call.
+    fn read(&mut self) -> Vec<u8> {
+        let written = self.connection.stream().written();
+        let mut bytes = vec![0; usize::try_from(written - self.bytes_read).unwrap()];
+        self.socket.read_exact(&mut bytes).unwrap();
+        self.bytes_read = written;
+        bytes
     }
 
     /// When the next command and the next reply arrive.
@@ -226,10 +236,17 @@ impl World<'_> {
     /// Puts what the client has written on its way to the node.
     pub(super) fn transmit(&mut self) {
         let Some(peer) = &mut self.peer else { return };
-        let written = peer.connection.stream().written();
-        let mut bytes = vec![0; usize::try_from(written - peer.bytes_read).unwrap()];
-        peer.socket.read_exact(&mut bytes).unwrap();
-        peer.bytes_read = written;
+        let mut bytes = peer.read();
+        if bytes.is_empty() {
+            return;
+        }
+        // The runtime's task writes what has not fitted into the socket.
+        let mut is_blocked = peer.connection.write_wanted().now_or_never().is_some();
+        while is_blocked {
+            self.runtime.block_on(peer.connection.stream().writable()).unwrap();
+            is_blocked = self.client.dispatcher().flush() == Flushed::Blocked;
+            bytes.extend(peer.read());
+        }
 
         let arrives = self.now + self.setup.latency;
         let mut sent = Vec::new();
