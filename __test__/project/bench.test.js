@@ -38,7 +38,7 @@ it('bench measures cached prompts with both libraries, and without Redis', () =>
 it('bench measures an app whose writes wait', () => {
   const { status, stdout, stderr } = bench('--only ^backlog-demoted');
   assert.equal(status, 0, stdout + stderr);
-  assert.match(stdout, /^ +The master is demoted +[\d.]+ +[\d.]+ +[\d.]+x +[\d.]+ +[\d.]+$/m);
+  assert.match(stdout, /^ +The master is demoted( +[\d.]+){4}x +[\d.]+ +[\d.]+$/m);
 });
 
 it('bench measures a burst of writes with and without TLS', () => {

@@ -3,7 +3,6 @@
 /** The process of an app whose writes wait for Redis, while it goes on reading. */
 
 const assert = require('node:assert/strict');
-const { monitorEventLoopDelay } = require('node:perf_hooks');
 const { setImmediate: nextTurn, setTimeout: sleep } = require('node:timers/promises');
 const { serve } = require('../../scripts/workload/client-process');
 const { OWN } = require('../clients');
@@ -19,17 +18,26 @@ const PROMPT = 'bench:backlog:prompt';
 /** @type {any} */
 let helpers;
 let settledWrites = 0;
+let lastRead = 0;
+let pauseMs = 0;
 
-/** @param {{target: import('../types').Target}} request */
-async function open({ target }) {
+/** @param {{target: import('../types').Target, options?: object}} request */
+async function open({ target, options }) {
   fillHeap();
-  helpers = await openLibrary(OWN, target);
+  helpers = await openLibrary(OWN, target, options);
   await helpers.addKey(PROMPT, 'audio');
+}
+
+function read() {
+  const now = performance.now();
+  pauseMs = Math.max(pauseMs, now - lastRead - READ_INTERVAL_MS);
+  lastRead = now;
+  helpers.retrieveKey(PROMPT);
 }
 
 /** Begins writes, each of another phone call, and the reads beside them. @param {{writes: number}} request */
 async function fill({ writes }) {
-  setInterval(() => helpers.retrieveKey(PROMPT), READ_INTERVAL_MS);
+  setInterval(read, READ_INTERVAL_MS);
   for (let serial = 0; serial < writes; serial++) {
     helpers.updateCallStatus(callFields(serial), SERVICE_URL).then(() => settledWrites++);
     if (serial % WRITES_PER_TURN === 0) await nextTurn();
@@ -38,17 +46,15 @@ async function fill({ writes }) {
 
 /** @param {{ms: number}} request */
 async function measure({ ms }) {
-  const delays = monitorEventLoopDelay({ resolution: READ_INTERVAL_MS });
+  pauseMs = 0;
   const before = readClocks();
-  delays.enable();
   await sleep(ms);
-  delays.disable();
   const after = readClocks();
 
   assert.equal(settledWrites, 0, 'writes have stopped waiting');
   return {
     corePercent: (100 * (after.process - before.process)) / (after.wall - before.wall),
-    pauseMs: Math.max(0, delays.max / 1e6 - READ_INTERVAL_MS)
+    pauseMs
   };
 }
 

@@ -9,19 +9,17 @@ const { KEEP_HEAP } = require('./calls');
 
 /** @typedef {import('../types').Deployment['master']} Master */
 
-const [SMALL, LARGE] = [4000, 40_000].map((writes) => ({
+const [NONE, SMALL, LARGE] = [0, 4000, 40_000].map((writes) => ({
   id: String(writes),
   label: writes.toLocaleString('en')
 }));
 const SLICES = 4;
-/** The writes fail after a minute, or with `NOREPLICAS` after 15 seconds. */
+/** The writes fail after a minute. */
 const MOST_ROUNDS = 3;
-/** The app collects the garbage of its calls first. */
-const SETTLING_MS = 2000;
 /** A write that has outlasted the limit for refusals must cost no more than a new one. */
 const AGEING_MS = DEFAULT_DEADLINES_MS.refused + 1000;
 
-/** @type {{id: string, label: string, setup?: import('../types').Setup, waitMs?: number, begin: (master: Master) => unknown}[]} */
+/** @type {{id: string, label: string, setup?: import('../types').Setup, options?: object, begin: (master: Master) => unknown}[]} */
 const FAULTS = [
   {
     id: 'demoted',
@@ -31,7 +29,7 @@ const FAULTS = [
   {
     id: 'noreplicas',
     label: 'It lacks replicas',
-    waitMs: SETTLING_MS,
+    options: { commandDeadline: DEFAULT_DEADLINES_MS.connection },
     begin: (master) => master.cli('CONFIG', 'SET', 'min-replicas-to-write', '1')
   },
   { id: 'hung', label: 'It hangs', begin: (master) => master.pause() },
@@ -48,12 +46,17 @@ async function backlog(run) {
   const rows = [];
   for (const fault of FAULTS.filter(({ id }) => run.wants(`backlog-${id}`, 'full'))) {
     const { master, target } = await run.deploy(fault.setup ?? SETUPS.standalone);
-    const apps = await run.open([SMALL, LARGE], { target }, 'calls/backlog-worker.js', {
-      execArgv: KEEP_HEAP
-    });
+    const apps = await run.open(
+      [NONE, SMALL, LARGE],
+      { target, options: fault.options },
+      'calls/backlog-worker.js',
+      {
+        execArgv: KEEP_HEAP
+      }
+    );
     await fault.begin(master);
     await Promise.all(apps.map(({ id, ask }) => ask('fill', { writes: Number(id) })));
-    await sleep(fault.waitMs ?? AGEING_MS);
+    await sleep(AGEING_MS);
 
     const how = { warmUp: false, rounds: Math.min(run.flags.rounds, MOST_ROUNDS) };
     const seen = await run.compare(
@@ -67,11 +70,11 @@ async function backlog(run) {
     run.ratios[`backlog-${fault.id}`] = seen.ratio(SMALL.id, LARGE.id, 'corePercent');
     rows.push([
       ['fault', fault.label],
-      ...[SMALL, LARGE].map(({ id, label }) => [
+      ...[NONE, SMALL, LARGE].map(({ id, label }) => [
         `% of a core, ${label}`,
         decimal(seen.of(id, 'corePercent'))
       ]),
-      ['CPU, larger to smaller', times(seen.ratio(LARGE.id, SMALL.id, 'corePercent'))],
+      [`CPU, ${LARGE.label} vs ${SMALL.label}`, times(seen.ratio(LARGE.id, SMALL.id, 'corePercent'))],
       ...[SMALL, LARGE].map(({ id, label }) => [
         `longest pause ms, ${label}`,
         decimal(seen.of(id, 'pauseMs', 1))
@@ -81,7 +84,7 @@ async function backlog(run) {
   run.show(
     'Waiting writes',
     rows,
-    `In an app like that of the phone calls, ${SMALL.label} or ${LARGE.label} calls of \`updateCallStatus\` wait for Redis, while the app reads another key 100 times a second.`
+    `In an app like that of the phone calls, ${SMALL.label} or ${LARGE.label} calls of \`updateCallStatus\` wait for Redis, while the app reads another key 100 times a second. The column with 0 shows the cost of those reads alone.`
   );
 }
 
