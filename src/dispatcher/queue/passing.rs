@@ -4,6 +4,7 @@
 use super::Queue;
 use crate::dispatcher::order::Earlier;
 use crate::dispatcher::{Flags, Request};
+use std::collections::BTreeSet;
 
 fn passes(request: &Request) -> bool {
     request.flags.intersects(Flags::PASSES | Flags::INTERNAL)
@@ -71,8 +72,15 @@ impl Queue {
         self.first_non_write()
     }
 
+    /// The sequences of the waiting writes on which a later request depends that is no write, and that `waits`.
+    pub fn writes_awaited_by(&mut self, waits: impl Fn(&Request) -> bool) -> BTreeSet<u64> {
+        self.index_writes();
+        let later = self.non_writes().filter(|it| waits(it));
+        self.totals.writes.as_ref().map(|index| index.awaited_by(later)).unwrap_or_default()
+    }
+
     /// Maintains the index of the waiting writes from now on.
-    pub fn index_writes(&mut self) {
+    fn index_writes(&mut self) {
         if self.totals.writes.is_none() {
             let index = self.totals.writes.insert(Earlier::default());
             self.waiting.iter().filter(|it| it.changes_data()).for_each(|it| index.insert(it));

@@ -73,6 +73,7 @@ pub struct NodeWrites {
     new_until: Millis,
     /// A write that a replica refuses waits for the next master (`kept_writes.rs`).
     pub(super) are_kept: bool,
+    /// The option `readOnly`.
     is_reader: bool,
     /// The client is the helpers', or has had a node that was no replica. Others may use a replica on purpose, and so
     /// does a client whose write a replica has accepted.
@@ -171,10 +172,11 @@ impl NodeWrites {
 
     /// Records that the node has refused a write.
     pub(super) fn on_refused(&mut self, reply: RefusalReply, now: Millis) {
+        if let Some(refusals) = self.refusals_mut() {
+            *refusals = Refusals::new(reply, refusals.lasting_from, now);
+            return;
+        }
         let lasting_from = match self.state {
-            State::Refused(ref mut it) | State::Closing(ref mut it, _) => {
-                return *it = Refusals::new(reply, it.lasting_from, now);
-            }
             State::ProbablyRefused(at) if at < self.new_until => self.new_until,
             _ if reply.kind == Refusal::NoReplicas => self.new_until.max(now + MAX_WAIT_MS),
             _ => now + MAX_WAIT_MS,
@@ -220,8 +222,12 @@ impl NodeWrites {
             return true;
         }
         let interval = self.closes_since().map_or(TRIAL_INTERVAL_MS, |_| HIDDEN_ROLE_TRIAL_MS);
-        let is_due = |it: &&mut Refusals| it.trial == Trial::Soon && now >= it.confirmed + interval;
-        self.refusals_mut().filter(is_due).map(|it| it.trial = Trial::Due).is_some()
+        let Some(refusals) = self.refusals_mut() else { return false };
+        let is_due = refusals.trial == Trial::Soon && now >= refusals.confirmed + interval;
+        if is_due {
+            refusals.trial = Trial::Due;
+        }
+        is_due
     }
 
     /// Makes a new optional write the next trial. If other writes are pending, or the node gets no trials, it returns
