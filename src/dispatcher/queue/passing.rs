@@ -67,7 +67,6 @@ impl Queue {
 
     /// Holds all waiting writes. Returns the index of the first request that may still pass.
     pub fn hold_writes(&mut self) -> usize {
-        self.index_writes();
         self.unmark_writes();
         self.first_non_write()
     }
@@ -98,6 +97,7 @@ impl Queue {
         from: usize,
         mut may_pass: impl FnMut(&Request, Option<&Earlier>) -> bool,
     ) {
+        self.index_writes();
         let mut first_passing = None;
         for (index, request) in (from..).zip(self.waiting.range_mut(from..)) {
             let is_internal = request.flags.contains(Flags::INTERNAL);
