@@ -2,7 +2,7 @@
 //! cost no time here.
 
 use super::Queue;
-use crate::dispatcher::order::Earlier;
+use crate::dispatcher::order::WriteIndex;
 use crate::dispatcher::{Flags, Request};
 use std::collections::BTreeSet;
 
@@ -81,8 +81,8 @@ impl Queue {
     /// Maintains the index of the waiting writes from now on.
     fn index_writes(&mut self) {
         if self.totals.writes.is_none() {
-            let index = self.totals.writes.insert(Earlier::default());
-            self.waiting.iter().filter(|it| it.changes_data()).for_each(|it| index.insert(it));
+            let index = self.totals.writes.insert(WriteIndex::default());
+            self.waiting.iter().filter(|it| it.changes_data()).for_each(|it| index.add(it));
         }
     }
 
@@ -95,7 +95,7 @@ impl Queue {
     pub fn move_passing_first(
         &mut self,
         from: usize,
-        mut may_pass: impl FnMut(&Request, Option<&Earlier>) -> bool,
+        mut may_pass: impl FnMut(&Request, Option<&WriteIndex>) -> bool,
     ) {
         self.index_writes();
         let mut first_passing = None;

@@ -1,7 +1,7 @@
 //! Sums up the waiting requests, so that a question about them takes no time for each. Tens of thousands can wait in an
 //! outage.
 
-use crate::dispatcher::order::Earlier;
+use crate::dispatcher::order::WriteIndex;
 use crate::dispatcher::{Flags, Request};
 
 /// The queue adds each request that begins to wait, and removes it unchanged.
@@ -14,23 +14,23 @@ pub struct Totals {
     /// See [`Flags::is_unretried_write`].
     pub unretried_writes: usize,
     /// The index of the writes. It exists only while it is needed, because a healthy client must not hash its keys.
-    pub writes: Option<Earlier>,
+    pub writes: Option<WriteIndex>,
 }
 
 impl Totals {
     pub fn add(&mut self, request: &Request) {
-        self.update(request, |total, part| *total += part, Earlier::insert);
+        self.update(request, |total, part| *total += part, WriteIndex::add);
     }
 
     pub fn remove(&mut self, request: &Request) {
-        self.update(request, |total, part| *total -= part, Earlier::remove);
+        self.update(request, |total, part| *total -= part, WriteIndex::remove);
     }
 
     fn update(
         &mut self,
         request: &Request,
         count: impl Fn(&mut usize, usize),
-        index: impl Fn(&mut Earlier, &Request),
+        index: impl Fn(&mut WriteIndex, &Request),
     ) {
         count(&mut self.bytes, request.len());
         count(&mut self.undecided, request.flags.contains(Flags::UNDECIDED).into());
