@@ -57,6 +57,16 @@ async function startScene(row) {
 
 const whenReady = async (client) => client.status === 'ready' || nextEvent(client, 'ready');
 
+/** ioredis ignores the promise of a SELECT that it sends when it is ready, and the end of a test can reject that. */
+function handleOwnSelects(client) {
+  const select = client.select.bind(client);
+  client.select = (...args) => {
+    const reply = select(...args);
+    reply.catch(() => undefined);
+    return reply;
+  };
+}
+
 /**
  * @param {string} moment a state of the client, `constructor` or `never`
  * @returns {Promise<boolean>} whether the option is in effect if it is set at that moment
@@ -68,6 +78,7 @@ async function takesEffect(Library, name, moment, isExpected) {
   const lazyConnect = ['wait', 'constructor', 'never'].includes(moment);
   const client = new Library({ ...scene.options, lazyConnect, ...(moment === 'constructor' && setting) });
   client.on('error', () => undefined);
+  if (Library !== Redis) handleOwnSelects(client);
 
   if (moment === 'ready' || moment === 'end') await whenReady(client);
   if (moment === 'end') await Promise.all([nextEvent(client, 'end'), client.quit()]);
