@@ -13,7 +13,7 @@ const { packAll } = require('../consumers');
 const { textOf } = require('../support/docs');
 const { onlyRegistry, run } = require('../consumers/project');
 const { startRegistry } = require('../consumers/registry');
-const { noTerminal, shellInTerminal } = require('../support/in-terminal');
+const { noTerminal, programInTerminal } = require('../support/in-terminal');
 const { unlessLongRun } = require('../support/long-tests');
 
 it('publishing resumes after an interruption, and asks for the second factor', {
@@ -28,7 +28,7 @@ it('publishing resumes after an interruption, and asks for the second factor', {
   const dry = await run(cwd, [...publish, '--dry-run'], env);
   assert.equal(dry.match(/is published already/g).length, platforms.length);
   const dialogue = { cwd, env, type: '123456\r', after: /Enter OTP/ };
-  const { code, text } = await shellInTerminal(`"${publish.join('" "')}" --by-hand`, dialogue);
+  const { code, text } = await programInTerminal([...publish, '--by-hand'], dialogue);
   assert.equal(code, 0, text);
   assert.match(text, /Enter OTP.*\+ @jambonz\/redis-native@/s);
 });

@@ -14,13 +14,15 @@ const CTRL_D = '\u0004';
 const quoted = (word) => `'${word.replaceAll("'", "'\\''")}'`;
 
 /**
- * Runs a shell command in a pseudo-terminal from the Linux version of script(1).
- * @param {string} command
+ * Runs a program in a pseudo-terminal from the Linux version of script(1).
+ * @param {string[]} words the program and its arguments
  * @param {{cwd?: string, env?: Record<string, string>, type: string, after: RegExp, meanwhile?: () => Promise<void>}} dialogue
  *   `type` is typed when `after` was shown and `meanwhile` has finished
  * @returns {Promise<{code: number, text: string}>} the exit code and the terminal output
  */
-async function shellInTerminal(command, { cwd, env, type, after, meanwhile }) {
+async function programInTerminal(words, { cwd, env, type, after, meanwhile }) {
+  // Without `exec`, dash would remain the program's parent, and Ctrl-C would end it with the exit code 130.
+  const command = `exec ${words.map(quoted).join(' ')}`;
   const child = spawn('script', ['--quiet', '--return', '--command', command, '/dev/null'], {
     cwd,
     env: { ...process.env, TERM: 'xterm', ...env }
@@ -42,20 +44,18 @@ async function shellInTerminal(command, { cwd, env, type, after, meanwhile }) {
 /**
  * Runs a page's commands in a terminal.
  * @param {string} commands
- * @param {Parameters<typeof shellInTerminal>[1]} dialogue
+ * @param {Parameters<typeof programInTerminal>[1]} dialogue
  */
-const pasteInTerminal = (commands, dialogue) =>
-  shellInTerminal(readersShell(commands).map(quoted).join(' '), dialogue);
+const pasteInTerminal = (commands, dialogue) => programInTerminal(readersShell(commands), dialogue);
 
 /**
  * Runs `redis-native` in a terminal.
  * @param {string[]} args
- * @param {Parameters<typeof shellInTerminal>[1]} dialogue
+ * @param {Parameters<typeof programInTerminal>[1]} dialogue
  */
-const runInTerminal = (args, dialogue) =>
-  shellInTerminal([process.execPath, BIN, ...args].map(quoted).join(' '), dialogue);
+const runInTerminal = (args, dialogue) => programInTerminal([process.execPath, BIN, ...args], dialogue);
 
 /** The reason to skip terminal tests on this platform, or false. */
 const noTerminal = process.platform !== 'linux' && 'script(1) has different options outside Linux';
 
-module.exports = { CTRL_C, CTRL_D, noTerminal, pasteInTerminal, runInTerminal, shellInTerminal };
+module.exports = { CTRL_C, CTRL_D, noTerminal, pasteInTerminal, programInTerminal, runInTerminal };
