@@ -85,8 +85,8 @@ pub struct Call {
     pub is_helper: bool,
     pub submitted: Millis,
     pub was_sent: bool,
-    /// It was in flight on a connection that ended.
-    pub was_interrupted: bool,
+    /// The number of connections that ended while it was in flight.
+    pub interruptions: u32,
     pub runs: Vec<Run>,
     /// `None` until its promise is settled.
     pub is_acknowledged: Option<bool>,
@@ -103,7 +103,7 @@ impl Call {
             is_helper,
             submitted,
             was_sent: false,
-            was_interrupted: false,
+            interruptions: 0,
             runs: Vec::new(),
             is_acknowledged: None,
             settled_at: Millis::MAX,

@@ -228,7 +228,7 @@ impl World<'_> {
         for request in
             dispatcher.queue().sent().iter().filter(|it| !it.flags.contains(Flags::INTERNAL))
         {
-            self.calls[request.id as usize].was_interrupted = true;
+            self.calls[request.id as usize].interruptions += 1;
         }
         self.peer.take()
     }
