@@ -13,7 +13,7 @@ pub struct Totals {
     pub non_writes: usize,
     /// See [`Flags::is_unretried_write`].
     pub unretried_writes: usize,
-    /// The index of the writes. It exists only while it is needed, because a healthy client must not hash its keys.
+    /// The index of the writes. It exists only while some requests are held, because it costs a hash of each key.
     pub writes: Option<WriteIndex>,
 }
 
