@@ -39,6 +39,9 @@ const APP = `
   globalThis.named = new helpers.Redis({ lazyConnect: true, connectionName: 'pid-' + process.pid });
   new (require('node:worker_threads').Worker)(__dirname + '/thread.js');`;
 
+/** Delays pm2's own code, which runs after the preloaded modules, as a busy host does. */
+const SLOW_START = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);';
+
 /** @returns {Promise<number | undefined>} the process that serves the metrics of a connected client there */
 async function processAt(port, host = HOST) {
   const text = await fetch(`http://${host}:${port}/metrics`).then(
@@ -196,9 +199,12 @@ for (const version of PM2_VERSIONS)
       const helpers = path.join(app.pm_cwd, 'node_modules/@jambonz/realtimedb-helpers');
       fs.unlinkSync(helpers);
       write(helpers, 'index.js', '');
+      fs.appendFileSync(path.join(app.pm_cwd, 'exporter.js'), SLOW_START);
 
       await pm2('restart', 'sbc-inbound');
-      await pollUntil(async () => /no metrics.* swapped/.test(fs.readFileSync(app.pm_err_log_path, 'utf8')));
+      await pollUntil(() => /no metrics.* swapped/.test(fs.readFileSync(app.pm_err_log_path, 'utf8')), {
+        timeout: 60_000
+      });
       const states = JSON.parse(await pm2('jlist')).map(({ pm2_env }) => [
         pm2_env.status,
         pm2_env.restart_time
