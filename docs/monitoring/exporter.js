@@ -19,22 +19,22 @@ const ownPort = Number(env.METRICS_PORT || 9464) + Number(instance || 0);
 /** In cluster mode, an instance without a number takes any of the app's ports. */
 const lastPort = instance === undefined ? ownPort + Number(env.instances ?? Infinity) - 1 : ownPort;
 const RETRY_MS = 1000;
+/** pm2 usually redirects the output within this time. Another preloaded module may replace `stderr.write` earlier. */
+const LOG_DELAY_MS = 1000;
+const LOG_POLL_MS = 20;
 let isWaiting = false;
 
 /**
- * In cluster mode, pm2 6 sends output to its own log until it has opened the app's log, and replaced `stderr.write`.
+ * pm2 6 sends output to its own log until it has opened the app's log, and replaced `stderr.write`.
  * @param {string} line
  */
 function logAfterRedirection(line) {
-  const timer = setInterval(() => {
-    if (!Object.hasOwn(process.stderr, 'write')) return;
-    clearInterval(timer);
-    console.error(line);
-  }, RETRY_MS).unref();
+  if (Object.hasOwn(process.stderr, 'write')) console.error(line);
+  else setTimeout(logAfterRedirection, LOG_POLL_MS, line).unref();
 }
 
 /** @param {string} line */
-const log = (line) => (isClusterMode ? logAfterRedirection(line) : console.error(line));
+const log = (line) => (isClusterMode ? setTimeout(logAfterRedirection, LOG_DELAY_MS, line) : console.error(line));
 
 /** The app continues without metrics. @param {any} error @param {string} [hint] */
 const fail = ({ message }, hint = 'METRICS_HOST, METRICS_PORT') =>
