@@ -72,6 +72,8 @@ describe('a server is stopped for maintenance, and the master dies', { concurren
 
   it("also if the master's host still runs", { skip: noSite }, async (t) => {
     const site = await setUp(t, 'valkey-9.1', '--compose');
+    // Valkey promotes no replica after ten times this setting. A busy machine needs more than the default's 30 s.
+    await site.sh(`cli -h ${LAST} -p 26379 sentinel set mymaster down-after-milliseconds 10000`);
     await site.sh(`cli -h ${MASTER} save; ssh ${MASTER} 'kill -9 $(cat /run/redis.pid /run/sentinel.pid)'`);
     assert.match(await site.sh(`ssh ${MASTER} sh /etc/jambonz-redis/server.sh status`), /node-stopped \d+/);
     await site.sh(`./servers.sh install ${SECOND}`);
