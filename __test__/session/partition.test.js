@@ -44,7 +44,10 @@ async function portOf(client) {
   return Number(new RegExp(`^id=${id} addr=\\S+:(\\d+) `, 'm').exec(await client.client('LIST'))[1]);
 }
 
-/** Starts a TCP proxy. It knows the port of its first client, and can drop the replies to that one. */
+/**
+ * Starts a TCP proxy. It knows the client's port, and can drop the replies to it. Both apply to the latest connection,
+ * because the first one can exceed `connectTimeout` on a busy machine.
+ */
 async function relayTo(t, target, { closesAt } = {}) {
   const links = [];
   const server = net.createServer((outer) => {
@@ -63,8 +66,8 @@ async function relayTo(t, target, { closesAt } = {}) {
 
   return {
     port: server.address().port,
-    clientPort: () => links[0].outer.remotePort,
-    dropReplies: () => links[0].inner.unpipe().resume()
+    clientPort: () => links.at(-1).outer.remotePort,
+    dropReplies: () => links.at(-1).inner.unpipe().resume()
   };
 }
 
